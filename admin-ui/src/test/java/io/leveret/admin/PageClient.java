@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 final class PageClient {
     private static final Pattern TOKEN = Pattern.compile("name=\"_csrf\" value=\"([^\"]+)\"");
 
+    private final CookieManager cookies = new CookieManager();
     private final HttpClient http =
-            HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
+            HttpClient.newBuilder().cookieHandler(cookies).build();
     private final int port;
     private final String token;
 
@@ -32,6 +33,15 @@ final class PageClient {
 
     static PageClient loggedIn(int port, String user) throws IOException, InterruptedException {
         return new PageClient(port, user);
+    }
+
+    /** The admin does not know the session of the next request, as if a balancer had chosen another admin. */
+    void meetAnotherAdmin() {
+        cookies.getCookieStore().getCookies().stream()
+                .filter(cookie -> cookie.getName().equals("leveret"))
+                .findAny()
+                .orElseThrow()
+                .setValue("of-another-admin");
     }
 
     HttpResponse<String> get(String path) throws IOException, InterruptedException {

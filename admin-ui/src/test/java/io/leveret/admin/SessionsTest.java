@@ -66,4 +66,36 @@ class SessionsTest extends AdminTest {
         becomes(List.of("administrator"), List.of("/"), "1");
         assertThat(guest.get("/queues").statusCode()).isEqualTo(200);
     }
+
+    @Test
+    void aLoginAndItsFormsHoldAtAnotherAdmin() throws Exception {
+        guest.meetAnotherAdmin();
+        assertThat(guest.get("/queues").statusCode()).isEqualTo(200);
+        guest.meetAnotherAdmin();
+        guest.post("/vhosts", "name=elsewhere");
+        assertThat(NODE.changes()).isNotEmpty();
+    }
+
+    @Test
+    void anotherAdminRefusesALoginWithAnOldPassword() throws Exception {
+        becomes(List.of("administrator"), List.of("/"), "2");
+        guest.meetAnotherAdmin();
+        assertThat(guest.get("/queues").statusCode()).isEqualTo(302);
+    }
+
+    @Test
+    void anotherAdminAcceptsTheLoginAsSoonAsANodeAnswers() throws Exception {
+        NODE.on("GET " + RIGHTS, request -> FakeNode.refused(503, "unavailable", "the node starts"));
+        guest.meetAnotherAdmin();
+        assertThat(guest.get("/queues").statusCode()).isEqualTo(302);
+        becomes(List.of("administrator"), List.of("/"), "1");
+        assertThat(guest.get("/queues").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aLogoutHoldsAtAnotherAdmin() throws Exception {
+        guest.post("/logout", "");
+        guest.meetAnotherAdmin();
+        assertThat(guest.get("/queues").statusCode()).isEqualTo(302);
+    }
 }

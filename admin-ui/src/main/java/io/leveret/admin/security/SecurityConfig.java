@@ -1,6 +1,7 @@
 package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ClusterSettings;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import jakarta.servlet.http.HttpServletRequest;
@@ -12,14 +13,19 @@ import org.springframework.core.annotation.Order;
 import org.springframework.security.authentication.AuthenticationProvider;
 import org.springframework.security.authentication.BadCredentialsException;
 import org.springframework.security.authentication.InsufficientAuthenticationException;
+import org.springframework.security.authentication.RememberMeAuthenticationToken;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
+import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
 import org.springframework.security.config.http.SessionCreationPolicy;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.authentication.WebAuthenticationDetails;
+import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
+import org.springframework.security.web.csrf.CsrfAuthenticationStrategy;
+import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler;
 import org.springframework.security.web.firewall.FirewalledRequest;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
@@ -47,7 +53,9 @@ class SecurityConfig {
 
     @Bean
     @Order(2)
-    SecurityFilterChain pages(HttpSecurity http, AuthenticationProvider byCluster) throws Exception {
+    SecurityFilterChain pages(
+            HttpSecurity http, AuthenticationProvider byCluster, ClusterSettings cluster, BrokerQueries queries)
+            throws Exception {
         http.authorizeHttpRequests(paths -> paths.requestMatchers(
                                 "/login",
                                 "/doc/stats.html",
@@ -61,9 +69,30 @@ class SecurityConfig {
                         .authenticated())
                 .authenticationProvider(byCluster)
                 .formLogin(form -> form.loginPage("/login").defaultSuccessUrl("/", false))
+                .rememberMe(login -> login.rememberMeServices(new LoginCookie(cluster.sharedSecret(), queries)))
+                .csrf(SecurityConfig::keepTokenInCookie)
                 .logout(out -> out.logoutSuccessUrl("/login?out"))
                 .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
         return http.build();
+    }
+
+    /** One admin may show a form, and another one receive it. So the token of forms is not in the session. */
+    private static void keepTokenInCookie(CsrfConfigurer<HttpSecurity> csrf) {
+        CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
+        tokens.setCookieName("leveret-form");
+        tokens.setCookieCustomizer(cookie -> cookie.sameSite("Lax"));
+        XorCsrfTokenRequestAttributeHandler handler = new XorCsrfTokenRequestAttributeHandler();
+        // This makes the token at once. In the middle of a long page it would be too late for a cookie.
+        handler.setCsrfRequestAttributeName(null);
+        CsrfAuthenticationStrategy renewal = new CsrfAuthenticationStrategy(tokens);
+        csrf.csrfTokenRepository(tokens)
+                .csrfTokenRequestHandler(handler)
+                .sessionAuthenticationStrategy((login, request, response) -> {
+                    // Forms that are open stay valid when another admin continues the login.
+                    if (!(login instanceof RememberMeAuthenticationToken)) {
+                        renewal.onAuthentication(login, request, response);
+                    }
+                });
     }
 
     @Bean

@@ -5,6 +5,7 @@ import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.OpenToAll;
 import io.leveret.admin.security.SignedInUser;
 import jakarta.servlet.DispatcherType;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class PageAccess implements HandlerInterceptor {
 
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
-            throws IOException {
+            throws IOException, ServletException {
         if (!(handler instanceof HandlerMethod method)
                 || method.hasMethodAnnotation(OpenToAll.class)
                 || request.getDispatcherType() == DispatcherType.ERROR) {
@@ -45,8 +46,7 @@ class PageAccess implements HandlerInterceptor {
         SignedInUser now =
                 session != null && session.getPrincipal() instanceof SignedInUser then ? current(then) : null;
         if (now == null) {
-            request.getSession().invalidate();
-            SecurityContextHolder.clearContext();
+            request.logout();
             response.sendRedirect("/login?ended");
             return false;
         }

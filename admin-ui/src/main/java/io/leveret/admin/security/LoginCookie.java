@@ -1,0 +1,77 @@
+package io.leveret.admin.security;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.authentication.RememberMeAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetails;
+import org.springframework.security.core.userdetails.UsernameNotFoundException;
+import org.springframework.security.web.authentication.rememberme.TokenBasedRememberMeServices;
+
+/**
+ * Lets a login hold at every admin of the cluster, because a balancer may send each request to another one. An admin that has no
+ * session for the browser begins one from this cookie.
+ *
+ * <p>The cookie has the user's name and the end of its validity. It is signed with the cluster's secret and the user's stamp, so
+ * a new password or other tags make it void.
+ */
+final class LoginCookie extends TokenBasedRememberMeServices {
+    private static final Duration VALIDITY = Duration.ofHours(8);
+    private static final int UNTIL_THE_BROWSER_CLOSES = -1;
+
+    LoginCookie(String secret, BrokerQueries queries) {
+        super(
+                secret,
+                name -> queries.rights(name)
+                        .map(user -> new Account(SignedInUser.of(user)))
+                        .orElseThrow(() -> new UsernameNotFoundException("there is no such user")));
+        setAlwaysRemember(true);
+        setCookieName("leveret-login");
+        setTokenValiditySeconds((int) VALIDITY.toSeconds());
+        setCookieCustomizer(cookie -> {
+            cookie.setMaxAge(UNTIL_THE_BROWSER_CLOSES);
+            cookie.setAttribute("SameSite", "Lax");
+        });
+    }
+
+    @Override
+    public @Nullable Authentication autoLogin(HttpServletRequest request, HttpServletResponse response) {
+        try {
+            return super.autoLogin(request, response);
+        } catch (BrokerUnavailableException e) {
+            // The login form says why. The cookie stays, and counts again when a node answers.
+            return null;
+        }
+    }
+
+    @Override
+    protected String retrieveUserName(Authentication login) {
+        return login.getName();
+    }
+
+    @Override
+    protected @Nullable String retrievePassword(Authentication login) {
+        return login.getPrincipal() instanceof SignedInUser user ? user.stamp() : null;
+    }
+
+    @Override
+    protected Authentication createSuccessfulAuthentication(HttpServletRequest request, UserDetails account) {
+        return new RememberMeAuthenticationToken(getKey(), ((Account) account).user, List.of());
+    }
+
+    /** A user for Spring, with the stamp in the place of the password. */
+    private static final class Account extends User {
+        private final SignedInUser user;
+
+        Account(SignedInUser user) {
+            super(user.name(), user.stamp(), List.of());
+            this.user = user;
+        }
+    }
+}
