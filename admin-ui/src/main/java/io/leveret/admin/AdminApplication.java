@@ -22,8 +22,8 @@ public class AdminApplication {
         Map<String, Object> properties;
         try {
             // The node logs what has no effect, so the admin does not.
-            properties = AdminProperties.of(
-                    RabbitMqSettings.read(System.getenv(), "localhost").environment());
+            properties = AdminProperties.of(RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
+                    .environment());
         } catch (InvalidSettingsException e) {
             System.err.println("the admin cannot start: " + e.getMessage());
             System.exit(EXIT_CONFIG);

@@ -31,6 +31,10 @@ final class AdminProperties {
                     NODES,
                     Stream.of(members.split(",")).map(AdminProperties::control).collect(Collectors.joining(",")));
         }
+        String own = environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
+        if (!own.isBlank()) {
+            properties.putIfAbsent(NODES, (own.matches("[^\\[]*:.*") ? "[" + own + "]" : own) + ":" + CONTROL);
+        }
         String address = environment.getOrDefault("LEVERET_ADMIN_BIND", "");
         if (!address.isBlank()) {
             properties.put("server.address", address);

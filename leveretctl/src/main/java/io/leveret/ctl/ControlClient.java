@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -29,15 +30,18 @@ final class ControlClient {
     private static final int NONCE_BYTES = 18;
 
     private final NodeAddress address;
-    private final ControlSignature signature;
+    private final Supplier<String> secret;
     private final int timeoutMillis;
     private final SecureRandom random = new SecureRandom();
     private final Receivers receivers = new Receivers();
 
-    /** @param timeoutMillis how long to wait for an answer; 0 means without a limit */
-    ControlClient(NodeAddress address, int timeoutMillis) {
+    /**
+     * @param secret asked only for a request, because some commands need no node
+     * @param timeoutMillis how long to wait for an answer; 0 means without a limit
+     */
+    ControlClient(NodeAddress address, Supplier<String> secret, int timeoutMillis) {
         this.address = address;
-        this.signature = new ControlSignature(address.secret());
+        this.secret = secret;
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -153,7 +157,8 @@ final class ControlClient {
         connection.setRequestProperty(ControlSignature.TIME_HEADER, millis);
         connection.setRequestProperty(ControlSignature.NONCE_HEADER, nonce);
         connection.setRequestProperty(ControlSignature.BODY_HEADER, ControlSignature.digest(body));
-        connection.setRequestProperty(ControlSignature.SIGNATURE_HEADER, signature.sign(request, body));
+        connection.setRequestProperty(
+                ControlSignature.SIGNATURE_HEADER, new ControlSignature(secret.get()).sign(request, body));
         if (!reason.isEmpty()) {
             connection.setRequestProperty("X-Reason", reason);
         }

@@ -1,9 +1,13 @@
 package io.leveret.ctl;
 
+import io.leveret.model.settings.RabbitMqSettings;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -21,7 +25,7 @@ public final class LeveretCtl {
     private final String program;
 
     LeveretCtl(Map<String, String> environment, PrintStream out, PrintStream err) {
-        this.environment = environment;
+        this.environment = RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName());
         this.out = out;
         this.err = err;
         this.program = environment.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
@@ -89,7 +93,7 @@ public final class LeveretCtl {
                             + " timed out. Timeout value used: 0");
         }
         // A negative timeout means no limit.
-        ControlClient client = new ControlClient(address, Math.max(timeout, 0) * 1000);
+        ControlClient client = new ControlClient(address, this::secret, Math.max(timeout, 0) * 1000);
         return new Call(program, parts.words(), parts.options(), client, out);
     }
 
@@ -104,5 +108,23 @@ public final class LeveretCtl {
         }
         err.print(Help.overview(program, Verbs.ALL));
         return CtlFailure.USAGE;
+    }
+
+    /** The secret comes from the same variables as for the nodes. */
+    private String secret() {
+        String file = environment.getOrDefault("LEVERET_SECRET_FILE", "");
+        String secret = environment.getOrDefault("LEVERET_SECRET", "");
+        if (file.isBlank() && !secret.isBlank()) {
+            return secret.strip();
+        }
+        Path path = Path.of(file.isBlank() ? ".leveret/secret" : file.strip());
+        try {
+            return Files.readString(path, StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new CtlFailure(
+                    CtlFailure.UNAVAILABLE,
+                    "Error: the cluster's secret cannot be read from " + path
+                            + ". Set LEVERET_SECRET_FILE, LEVERET_SECRET or RABBITMQ_ERLANG_COOKIE.");
+        }
     }
 }

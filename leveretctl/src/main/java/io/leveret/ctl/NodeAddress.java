@@ -1,29 +1,26 @@
 package io.leveret.ctl;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The address of a node's control API, and the secret that signs requests to it. The address comes from the first of
+ * The address of a node's control API. It comes from the first of
  * these that is known:
  *
  * <ol>
  *   <li>{@code LEVERET_CONTROL}, as host:port
  *   <li>the node's entry in {@code LEVERET_INITIAL_MEMBERS}, which is set in the container of a node
- *   <li>the rule that node {@code <letters>N@host} listens on port 15680+N of its host
+ *   <li>beside a node ({@code LEVERET_NODE_NAME}): the usual port, at its cluster interface or at the host of another node
+ *   <li>the rule of {@code bin/leveret} that node {@code <letters>N@host} listens on port 15680+N of its host
  * </ol>
- *
- * <p>The secret is in {@code LEVERET_SECRET_FILE} or {@code LEVERET_SECRET}, as for the nodes.
  *
  * @param node the full name
  */
-record NodeAddress(String node, String host, int port, String secret) {
+record NodeAddress(String node, String host, int port) {
     private static final int PORT_BASE = 15680;
+    private static final int PORT_USUAL = 15681;
+    private static final String LOOPBACK = "127.0.0.1";
     private static final int PORT_MAX = 65_535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/\\s]+):([0-9]+)");
     /** The index of the control port in {@code host:link:hazelcast:raft:control}. */
@@ -31,9 +28,10 @@ record NodeAddress(String node, String host, int port, String secret) {
     /** A colon that is not part of an IPv6 address in brackets. */
     private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
 
-    /** @param name with or without {@code @host} */
-    static NodeAddress of(String name, Map<String, String> environment) {
-        String secret = secret(environment);
+    /** @param given the name of the node, with or without {@code @host} */
+    static NodeAddress of(String given, Map<String, String> environment) {
+        String own = environment.getOrDefault("LEVERET_NODE_NAME", "");
+        String name = own.startsWith(given + "@") ? own : given;
         String control = environment.get("LEVERET_CONTROL");
         String node = name.contains("@") ? name : name + "@localhost";
         if (control != null && !control.isBlank()) {
@@ -42,27 +40,32 @@ record NodeAddress(String node, String host, int port, String secret) {
                 throw new CtlFailure(
                         CtlFailure.USAGE, "Error: LEVERET_CONTROL must be host:port, but it is '" + control + "'.");
             }
-            return new NodeAddress(node, address.group(1), port(address.group(2), "LEVERET_CONTROL"), secret);
+            return new NodeAddress(node, address.group(1), port(address.group(2), "LEVERET_CONTROL"));
         }
         for (String member :
                 environment.getOrDefault("LEVERET_INITIAL_MEMBERS", "").split(",")) {
             String known = member.substring(0, Math.max(0, member.indexOf('='))).strip();
             if (known.equals(name) || known.startsWith(name + "@")) {
-                return ofMember(known, member.substring(member.indexOf('=') + 1).strip(), secret);
+                return ofMember(known, member.substring(member.indexOf('=') + 1).strip());
             }
         }
+        if (name.equals(own)) {
+            return new NodeAddress(own, environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", LOOPBACK), PORT_USUAL);
+        }
         String host = node.substring(node.indexOf('@') + 1);
-        return new NodeAddress(node, host.equals("localhost") ? "127.0.0.1" : host, byRule(node), secret);
+        if (host.equals("localhost")) {
+            return new NodeAddress(node, LOOPBACK, byRule(node));
+        }
+        return new NodeAddress(node, host, own.isEmpty() ? byRule(node) : PORT_USUAL);
     }
 
     /** @param where the host, or the host and its four ports */
-    private static NodeAddress ofMember(String node, String where, String secret) {
+    private static NodeAddress ofMember(String node, String where) {
         String[] parts = COLON.split(where, -1);
         return new NodeAddress(
                 node,
                 parts[0],
-                parts.length > CONTROL_PART ? port(parts[CONTROL_PART], "LEVERET_INITIAL_MEMBERS") : PORT_BASE + 1,
-                secret);
+                parts.length > CONTROL_PART ? port(parts[CONTROL_PART], "LEVERET_INITIAL_MEMBERS") : PORT_USUAL);
     }
 
     private static int port(String digits, String setting) {
@@ -76,23 +79,6 @@ record NodeAddress(String node, String host, int port, String secret) {
 
     private static int byRule(String node) {
         String digits = node.substring(0, node.indexOf('@')).replaceAll(".*?([0-9]{1,4})$", "$1");
-        return digits.matches("[0-9]+") ? PORT_BASE + Integer.parseInt(digits) : PORT_BASE + 1;
-    }
-
-    private static String secret(Map<String, String> environment) {
-        String file = environment.getOrDefault("LEVERET_SECRET_FILE", "");
-        String secret = environment.getOrDefault("LEVERET_SECRET", "");
-        if (file.isBlank() && !secret.isBlank()) {
-            return secret.strip();
-        }
-        Path path = Path.of(file.isBlank() ? ".leveret/secret" : file.strip());
-        try {
-            return Files.readString(path, StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw new CtlFailure(
-                    CtlFailure.UNAVAILABLE,
-                    "Error: the cluster's secret cannot be read from " + path
-                            + ". Set LEVERET_SECRET_FILE or LEVERET_SECRET.");
-        }
+        return digits.matches("[0-9]+") ? PORT_BASE + Integer.parseInt(digits) : PORT_USUAL;
     }
 }

@@ -92,7 +92,6 @@ final class PluginVerbs {
     }
 
     private static void enable(Call call) {
-        call.client().get("/node");
         announce(call, "Enabling");
         String missing = call.arguments().stream()
                 .filter(name -> !PARTS.contains(name))
@@ -108,7 +107,6 @@ final class PluginVerbs {
     }
 
     private static void disable(Call call) {
-        call.client().get("/node");
         announce(call, "Disabling");
         List<String> fixed = call.has("all")
                 ? PARTS
@@ -122,6 +120,10 @@ final class PluginVerbs {
     }
 
     private static void announce(Call call, String doing) {
+        // Dockerfiles and installers enable plugins before any node runs.
+        if (call.has("online")) {
+            call.client().get("/node");
+        }
         call.say(doing + " plugins on node " + call.node() + ":");
         call.arguments().forEach(call::say);
     }

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Receivers;
+import io.leveret.model.settings.Cookie;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 
 /** Runs commands with a fake node, which gives prepared answers to signed requests. */
 abstract class CtlTest {
-    static final String SECRET = "a secret of enough letters";
+    static final String SECRET = Cookie.secret("clover");
 
     final Map<String, String> answers = new HashMap<>();
     final List<String> requests = new ArrayList<>();
@@ -75,15 +76,15 @@ abstract class CtlTest {
     }
 
     Run run(String secret, String[] arguments) {
+        return run(Map.of("LEVERET_SECRET", secret), arguments);
+    }
+
+    Run run(Map<String, String> variables, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Map<String, String> environment = Map.of(
-                "LEVERET_SECRET",
-                secret,
-                "LEVERET_CONTROL",
-                "127.0.0.1:" + server.getAddress().getPort(),
-                "LEVERET_CTL_NAME",
-                "rabbitmqctl");
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("LEVERET_CONTROL", "127.0.0.1:" + server.getAddress().getPort());
+        environment.put("LEVERET_CTL_NAME", "rabbitmqctl");
         int status = new LeveretCtl(environment, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8))
                 .run(arguments);
         return new Run(status, out.toString(UTF_8), err.toString(UTF_8));

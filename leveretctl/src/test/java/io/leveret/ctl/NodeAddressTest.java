@@ -28,14 +28,20 @@ class NodeAddressTest {
             })
     void theAddressComesFromTheEnvironmentOrTheName(
             String name, String members, String control, String node, String host, int port) {
-        Map<String, String> environment = new HashMap<>(Map.of("LEVERET_SECRET", "sixteen characters"));
+        Map<String, String> environment = new HashMap<>();
         if (members != null) {
             environment.put("LEVERET_INITIAL_MEMBERS", MEMBERS);
         }
         if (control != null) {
             environment.put("LEVERET_CONTROL", control);
         }
-        assertThat(NodeAddress.of(name, environment))
-                .isEqualTo(new NodeAddress(node, host, port, "sixteen characters"));
+        assertThat(NodeAddress.of(name, environment)).isEqualTo(new NodeAddress(node, host, port));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hare7, hare7@mq1, 10.0.0.1", "hare7@mq1, hare7@mq1, 10.0.0.1", "hare8@mq2, hare8@mq2, mq2"})
+    void besideANodeAllNodesHaveTheUsualPort(String name, String node, String host) {
+        var environment = Map.of("LEVERET_NODE_NAME", "hare7@mq1", "LEVERET_CLUSTER_INTERFACE", "10.0.0.1");
+        assertThat(NodeAddress.of(name, environment)).isEqualTo(new NodeAddress(node, host, 15681));
     }
 }

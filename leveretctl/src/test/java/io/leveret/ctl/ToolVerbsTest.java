@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,5 +132,25 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run("wait").status()).isEqualTo(64);
         answers.put("GET /nodes/rabbit1%40localhost", "200 {\"os_pid\":\"" + Files.readString(file) + "\"}");
         assertThat(run("shutdown").err()).contains("no process of this machine is a node with that id");
+    }
+
+    @Test
+    void nodeAndSecretComeFromTheSettingsOfRabbitMqAlsoIfOneOfThemIsWrong() {
+        var variables = Map.of(
+                "RABBITMQ_NODENAME",
+                "hare@mq1",
+                "RABBITMQ_ERLANG_COOKIE",
+                "clover",
+                "RABBITMQ_DEFAULT_PASS_FILE",
+                "/no/file");
+        assertThat(run(variables, "is_enabled", "rabbitmq_management", "-q"))
+                .isEqualTo(new Run(0, "Plugin rabbitmq_management is enabled on node hare@mq1\n", ""));
+    }
+
+    @Test
+    void pluginsAreEnabledWithoutANodeOrASecret() {
+        assertThat(run(Map.of(), "enable", "rabbitmq_shovel").status()).isZero();
+        assertThat(run(Map.of(), "enable", "--online", "rabbitmq_shovel").status())
+                .isEqualTo(69);
     }
 }

@@ -9,8 +9,6 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsMaterial;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.servlet.http.HttpServlet;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.Security;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,6 +21,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.ApplicationPidFileWriter;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
@@ -46,7 +45,7 @@ public class NodeApplication {
         RabbitMqSettings settings;
         NodeConfig config;
         try {
-            settings = RabbitMqSettings.read(System.getenv(), hostName());
+            settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName());
             config = NodeConfig.fromEnvironment(settings.environment());
         } catch (ConfigException | InvalidSettingsException | IllegalArgumentException e) {
             end(EXIT_CONFIG, e);
@@ -65,6 +64,7 @@ public class NodeApplication {
             settings.remarks().forEach(LOG::warn);
             context.getBeanFactory().registerSingleton("nodeConfig", config);
         });
+        announce(application, settings.environment());
         try {
             application.run(arguments);
         } catch (Exception e) {
@@ -72,11 +72,14 @@ public class NodeApplication {
         }
     }
 
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "localhost";
+    /** Scripts and systemd learn from these listeners that the process exists, and that it is ready. */
+    private static void announce(SpringApplication application, Map<String, String> environment) {
+        String pidFile = environment.getOrDefault("LEVERET_PID_FILE", "");
+        if (!pidFile.isBlank()) {
+            application.addListeners(new ApplicationPidFileWriter(pidFile));
+        }
+        if (environment.containsKey(SystemdNotice.SOCKET)) {
+            application.addListeners(new SystemdNotice());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.leveret.model.settings;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -34,12 +36,39 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * @throws InvalidSettingsException names each setting that is unknown, malformed or refused
      */
     public static RabbitMqSettings read(Map<String, String> environment, String host) {
+        Remarks remarks = new Remarks();
+        RabbitMqSettings settings = read(environment, host, remarks);
+        if (!remarks.faults().isEmpty()) {
+            throw new InvalidSettingsException(remarks.faults());
+        }
+        return settings;
+    }
+
+    /**
+     * The variables, without the settings that {@link #read} refuses. The command line uses them, because it must reach a node
+     * that runs while somebody edits its files.
+     */
+    public static Map<String, String> readUsable(Map<String, String> environment, String host) {
+        return read(environment, host, new Remarks()).environment();
+    }
+
+    /** The name of this machine, after which its node is named. It is {@code localhost} if that name has no address. */
+    public static String hostName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost";
+        }
+    }
+
+    private static RabbitMqSettings read(Map<String, String> environment, String host, Remarks remarks) {
         boolean isAbsent = environment.keySet().stream()
-                .noneMatch(each -> each.startsWith("RABBITMQ_") || each.equals(SettingFiles.FOLDER));
+                .noneMatch(each -> each.startsWith("RABBITMQ_")
+                        || each.equals(SettingFiles.FOLDER)
+                        || each.equals(StateFolder.VARIABLE));
         if (isAbsent) {
             return new RabbitMqSettings(Map.copyOf(environment), List.of());
         }
-        Remarks remarks = new Remarks();
         SettingMap settings = new SettingMap();
         Map<String, String> variables = new HashMap<>();
         SettingFiles files = new SettingFiles(environment, settings, remarks);
@@ -62,14 +91,12 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                     .add("RABBITMQ_ERLANG_COOKIE: it has fewer than " + SECRET_LENGTH_USUAL
                             + " characters, and who guesses it controls the cluster");
         }
-        if (!remarks.faults().isEmpty()) {
-            throw new InvalidSettingsException(remarks.faults());
-        }
         environment.forEach((name, value) -> {
             if (!value.isBlank()) {
                 variables.put(name, value);
             }
         });
+        StateFolder.complete(variables, remarks);
         return new RabbitMqSettings(Map.copyOf(variables), remarks.lines());
     }
 

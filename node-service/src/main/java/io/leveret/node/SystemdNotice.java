@@ -1,0 +1,40 @@
+package io.leveret.node;
+
+import io.leveret.node.runtime.Interruption;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Tells systemd that the node accepts clients, which ends the start of a unit with {@code Type=notify}. Java has no datagram
+ * sockets of Unix, so the program {@code systemd-notify} sends the notice. The unit needs {@code NotifyAccess=all} for that.
+ */
+final class SystemdNotice implements ApplicationListener<ApplicationReadyEvent> {
+    /** The variable that systemd sets when it waits for a notice. */
+    static final String SOCKET = "NOTIFY_SOCKET";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SystemdNotice.class);
+    private static final String FAILED = "systemd may go on waiting for this node, because systemd-notify {}";
+    private static final int WAIT_SECONDS = 10;
+
+    @Override
+    public void onApplicationEvent(ApplicationReadyEvent event) {
+        try {
+            Process notice =
+                    new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+            if (!notice.waitFor(WAIT_SECONDS, TimeUnit.SECONDS)) {
+                notice.destroyForcibly();
+                LOG.warn(FAILED, "did not end");
+            } else if (notice.exitValue() != 0) {
+                LOG.warn(FAILED, "ended with status " + notice.exitValue());
+            }
+        } catch (IOException e) {
+            LOG.warn(FAILED, "did not start: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Interruption.keep();
+        }
+    }
+}

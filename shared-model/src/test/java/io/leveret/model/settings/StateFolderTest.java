@@ -1,0 +1,47 @@
+package io.leveret.model.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StateFolderTest {
+    @TempDir
+    private Path folder;
+
+    private Map<String, String> read(String cookie, Map<String, String> given) throws IOException {
+        Files.writeString(folder.resolve(".erlang.cookie"), cookie);
+        Map<String, String> environment = new HashMap<>(given);
+        environment.put("LEVERET_STATE_DIR", folder.toString());
+        return RabbitMqSettings.read(environment, "mq1").environment();
+    }
+
+    @Test
+    void theFolderHasCookieDataAndPidFile() throws IOException {
+        assertThat(read("CLOVER\n", Map.of()))
+                .containsEntry("LEVERET_SECRET", Cookie.secret("CLOVER"))
+                .containsEntry("LEVERET_DATA", folder + "/mnesia/rabbit@mq1-leveret")
+                .containsEntry("LEVERET_PID_FILE", folder + "/mnesia/rabbit@mq1.pid");
+    }
+
+    @Test
+    void everySettingWinsOverIt() throws IOException {
+        var given =
+                Map.of("RABBITMQ_ERLANG_COOKIE", "HAY", "RABBITMQ_MNESIA_DIR", "/data", "RABBITMQ_PID_FILE", "/pid");
+        assertThat(read("CLOVER", given))
+                .containsEntry("LEVERET_SECRET", Cookie.secret("HAY"))
+                .containsEntry("LEVERET_DATA", "/data")
+                .containsEntry("LEVERET_PID_FILE", "/pid");
+    }
+
+    @Test
+    void anEmptyCookieIsNoSecret() {
+        assertThatThrownBy(() -> read("\n", Map.of())).hasMessageContaining(".erlang.cookie: the file is empty");
+    }
+}
