@@ -1,6 +1,7 @@
 package io.leveret.ctl;
 
 import java.io.PrintStream;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,12 @@ import tools.jackson.databind.node.ObjectNode;
  * @param options the options by long name, without dashes; a switch has an empty value
  */
 record Call(
-        String program, List<String> arguments, Map<String, String> options, ControlClient client, PrintStream out) {
+        String program,
+        List<String> arguments,
+        Map<String, String> options,
+        ControlClient client,
+        PrintStream out,
+        Map<String, String> environment) {
     private static final String DEFAULT_VHOST = "/";
 
     String argument(int index) {
@@ -36,6 +42,13 @@ record Call(
 
     String node() {
         return client.node();
+    }
+
+    /** The address of a node that an argument names. */
+    NodeAddress addressOf(String other) {
+        Map<String, String> forOthers = new HashMap<>(environment);
+        forOthers.remove("LEVERET_CONTROL");
+        return NodeAddress.of(other, forOthers);
     }
 
     /** Whether the output is a table for people. Other formats contain only data. */

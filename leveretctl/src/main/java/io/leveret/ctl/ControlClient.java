@@ -45,6 +45,10 @@ final class ControlClient {
         this.timeoutMillis = timeoutMillis;
     }
 
+    ControlClient withoutTimeout() {
+        return new ControlClient(address, secret, 0);
+    }
+
     /** The node's answer. */
     record Answer(int status, JsonNode body) {
         boolean isOk() {

@@ -94,7 +94,7 @@ public final class LeveretCtl {
         }
         // A negative timeout means no limit.
         ControlClient client = new ControlClient(address, this::secret, Math.max(timeout, 0) * 1000);
-        return new Call(program, parts.words(), parts.options(), client, out);
+        return new Call(program, parts.words(), parts.options(), client, out, environment);
     }
 
     private int unknown(String name) {

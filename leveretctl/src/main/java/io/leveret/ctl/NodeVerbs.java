@@ -194,11 +194,7 @@ final class NodeVerbs {
     }
 
     private static void forceBoot(Call call) {
-        Answer answer = call.client().ask("GET", "/node/process", null);
-        if (ControlClient.accepted(answer).body().path("state").asString("").equals("running")) {
-            throw new UsageFailure("Error: this command requires the 'rabbit' app to be stopped on the target node. "
-                    + "Stop it with '%s stop_app'.");
-        }
+        MemberVerbs.requireStopped(call);
         ControlClient.accepted(call.client().ask("POST", "/node/process/force_boot", null));
     }
 
@@ -207,8 +203,7 @@ final class NodeVerbs {
             throw new UsageFailure("Error: this command requires the target node to be stopped.");
         }
         JsonNode nodes = call.client().get("/nodes");
-        String given = call.argument(0);
-        String name = given.contains("@") ? given : given + "@localhost";
+        String name = call.addressOf(call.argument(0)).node();
         call.say("Removing node " + name + " from the cluster");
         JsonNode node = nodes.values().stream()
                 .filter(each -> each.path("name").asString("").equals(name))

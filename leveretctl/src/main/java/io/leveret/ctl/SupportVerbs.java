@@ -149,7 +149,8 @@ final class SupportVerbs {
     private static void section(Call call, String name, Map<String, String> options) {
         Verb verb = Verbs.find(name);
         if (verb != null) {
-            verb.action().run(new Call(call.program(), List.of(), options, call.client(), call.out()));
+            verb.action()
+                    .run(new Call(call.program(), List.of(), options, call.client(), call.out(), call.environment()));
             call.print("");
         }
     }

@@ -10,9 +10,6 @@ import java.util.List;
 final class UnsupportedVerbs {
     private static final String ERLANG = "Leveret runs on Java, not on Erlang";
     private static final String QUORUM = "Leveret has no quorum queues and streams, only mirrored queues";
-    private static final String MEMBERS =
-            "The members of a cluster are in LEVERET_INITIAL_MEMBERS, which nodes read when"
-                    + " they start. 'forget_cluster_node' removes a node that is down";
     private static final String LOG = "A node writes its log to standard output. Read it where that goes, such as"
             + " 'docker logs', journalctl, or .leveret/NODE/node.log";
     private static final String LISTENERS =
@@ -34,13 +31,8 @@ final class UnsupportedVerbs {
                 "command_line_arguments");
         add(verbs, QUORUM, "add_member", "delete_member", "grow", "shrink", "peek", "reclaim_quorum_memory");
         add(verbs, QUORUM, "quorum_status", "stream_status");
-        add(verbs, MEMBERS, "join_cluster", "update_cluster_nodes", "rename_cluster_node", "change_cluster_node_type");
-        add(
-                verbs,
-                "A node does not delete its own data. Stop it, remove it with 'forget_cluster_node' on another node, and"
-                        + " delete its data folder",
-                "reset",
-                "force_reset");
+        add(verbs, "A node learns the members from the Raft leader, which calls it", "update_cluster_nodes");
+        add(verbs, "A node keeps its name. 'reset' it, and let it join under the new one", "rename_cluster_node");
         add(verbs, LOG, "log_tail", "log_tail_stream");
         add(verbs, "This command does not rotate logs anymore [deprecated]", "rotate_logs");
         add(verbs, "The log level of a node cannot change while it runs", "set_log_level");

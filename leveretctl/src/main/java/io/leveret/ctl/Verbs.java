@@ -20,6 +20,7 @@ final class Verbs {
                     NodeVerbs.nodes(),
                     ProcessVerbs.all(),
                     NodeVerbs.cluster(),
+                    MemberVerbs.all(),
                     QueueVerbs.replication(),
                     UserVerbs.all(),
                     PermissionVerbs.all(),

@@ -1,6 +1,8 @@
 package io.leveret.node;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.BrokerServices;
 import io.leveret.node.amqp.server.ConnectionRegistry;
@@ -12,15 +14,17 @@ import io.leveret.node.broker.event.DefinitionEvents;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.discovery.RosterFile;
+import io.leveret.node.cluster.discovery.RosterKeeper;
 import io.leveret.node.cluster.membership.HazelcastMembership;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
-import io.leveret.node.cluster.peer.PeerLink;
-import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.placement.DeclarationPlacement;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
@@ -52,15 +56,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,13 +152,13 @@ final class Broker {
         this.data = data;
         this.pauses = pauses;
         this.faults = faults;
-        settings = new PartSettings(config, version, tls);
         boolean isComplete = false;
         try {
             loops = open(new EventLoops(Runtime.getRuntime().availableProcessors(), faults));
             WorkerPool handshakes = open(new WorkerPool("tls", TLS_THREADS, TLS_WAITING_MAX));
             WorkerPool changes = open(new WorkerPool("events", 1, EVENTS_WAITING_MAX));
             open(data.lock());
+            settings = PartSettings.of(config, data.path(), version, tls);
             identity = NodeIdentity.raise(data.path(), randomness, clock);
             diskDeadline = open(new DiskDeadline(config.diskDeadline(), clock));
             journal = open(data.openJournal(clock, faults, diskDeadline));
@@ -180,7 +183,7 @@ final class Broker {
                     clock::nanoTime);
             permissions = new Permissions(store);
             replicas.deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
-            ClusterUsage usage = new ClusterUsage(others());
+            ClusterUsage usage = new ClusterUsage(this::others);
             amqp = open(new AmqpServer(
                     settings.amqp(identity, handshakes),
                     new BrokerServices(vhosts, authenticator, permissions, replies, usage, journal::isCongested),
@@ -246,8 +249,7 @@ final class Broker {
 
     /** The other nodes of the cluster. */
     private List<NodeName> others() {
-        return config.members().stream()
-                .map(NodeConfig.Member::name)
+        return store.cluster().nodes().keySet().stream()
                 .filter(name -> !name.equals(config.nodeName()))
                 .toList();
     }
@@ -266,37 +268,15 @@ final class Broker {
     void start() throws IOException, InterruptedException, ExecutionException {
         Path file = config.firstStart().definitions();
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
-        SeenProcesses seen = new SeenProcesses(transport);
-        transport.listen(new PeersUp());
-        alarms.listenTo(transport);
-        transport.start();
-        Map<NodeName, InetSocketAddress> others = new HashMap<>();
-        for (NodeConfig.Member each : config.members()) {
-            if (!each.name().equals(config.nodeName())) {
-                others.put(each.name(), InetSocketAddress.createUnresolved(each.host(), each.linkPort()));
-            }
+        SeenProcesses seen = meetCluster();
+        if (!store.cluster().isFormed()) {
+            await(store.propose(config.firstStart()
+                    .form(
+                            definitions != null && definitions.has("users"),
+                            definitions != null && definitions.has("vhosts"),
+                            randomness)));
         }
-        transport.members(others);
-        if (config.standby() == null) {
-            // A node with a standby is alone in its cluster, and takes over sooner without this.
-            seen.listenTo(open(HazelcastMembership.start(settings.membership(identity), faults)));
-        }
-        await(store.start());
-        await(store.propose(config.firstStart()
-                .form(
-                        definitions != null && definitions.has("users"),
-                        definitions != null && definitions.has("vhosts"),
-                        randomness)));
-        await(replicas.start());
-        PlacementController placement = open(new PlacementController(
-                store,
-                alarms.exceptSuspended(seen),
-                loops.next(),
-                clock,
-                PlacementSettings.standard(config.netTickTime()),
-                replicas::requestMove));
-        planner.controller(placement);
-        placement.start();
+        startReplicas(seen);
         store.addMajorityListener(new Pausing());
         config.limits().applyTo(memory, disk);
         disk.addListener(alarms::diskIsLow);
@@ -316,32 +296,64 @@ final class Broker {
         LOG.info("{} accepts clients", config.nodeName());
     }
 
+    /** Connects to the other nodes. Blocks until this node has caught up with a majority. */
+    private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
+        SeenProcesses seen = new SeenProcesses(transport);
+        transport.listen(new PeersUp(store));
+        alarms.listenTo(transport);
+        transport.start();
+        Roster roster = settings.roster();
+        linkTo(roster);
+        if (config.standby() == null) {
+            // A node with a standby is alone in its cluster, and takes over sooner without this.
+            seen.listenTo(open(HazelcastMembership.start(settings.membership(identity), faults)));
+        }
+        await(store.start());
+        while (!config.self().equals(store.cluster().addresses().get(config.nodeName()))) {
+            List<MemberAddress> voters = roster.members().stream()
+                    .filter(each -> store.voters().contains(each.name()))
+                    .toList();
+            await(store.propose(new ClusterCommand.PutAddress(config.self(), voters))
+                    .handle((outcome, failure) -> true));
+        }
+        open(new RosterKeeper(store, new RosterFile(data.path()), roster.clusterId(), this::linkTo, faults));
+        return seen;
+    }
+
+    private void linkTo(Roster roster) {
+        transport.members(roster.members().stream()
+                .filter(each -> !each.name().equals(config.nodeName()))
+                .collect(Collectors.toMap(
+                        MemberAddress::name,
+                        each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
+    }
+
+    private void startReplicas(SeenProcesses seen) throws InterruptedException, ExecutionException {
+        await(replicas.start());
+        PlacementController placement = open(new PlacementController(
+                store,
+                alarms.exceptSuspended(seen),
+                loops.next(),
+                clock,
+                PlacementSettings.standard(config.netTickTime()),
+                replicas::requestMove));
+        planner.controller(placement);
+        placement.start();
+    }
+
+    /** In place of {@link #start}: see {@link Departure#run}. The caller closes this broker with {@link #abandon}. */
+    List<QueueName> leave(Duration within) throws IOException, InterruptedException {
+        return new Departure(store, replicas, abandoned).run(() -> startReplicas(meetCluster()), within);
+    }
+
     /** Does much of what {@link #start} does, and serves no client. */
     void rehearse() throws IOException, InterruptedException, ExecutionException {
         transport.start();
         await(store.start());
     }
 
-    /** Tells the metadata which nodes can be reached, and which have ended. */
-    private final class PeersUp implements PeerListener {
-        @Override
-        public void linkUp(PeerLink link) {
-            store.reachableAgain(link.peer());
-        }
-
-        @Override
-        public void resumed(PeerLink link) {
-            store.reachableAgain(link.peer());
-        }
-
-        @Override
-        public void processEnded(PeerLink link) {
-            store.processEnded(link.peer());
-        }
-    }
-
     private void await(CompletionStage<?> stage) throws InterruptedException, ExecutionException {
-        CompletableFuture.anyOf(stage.toCompletableFuture(), abandoned).get();
+        CompletableFuture.anyOf(abandoned, stage.toCompletableFuture()).get();
     }
 
     /** A node without a majority stops serving, because the other nodes may decide otherwise without it. */

@@ -34,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the control API to the parts of a broker. */
@@ -78,9 +77,6 @@ final class BrokerControl {
         parts.store.addListener(churn);
         LocalFigures figures = new LocalFigures(
                 facts, parts.connections, parts.queues, churn, parts.clock, () -> !parts.store.hasMajority());
-        Map<NodeName, String> addresses = config.members().stream()
-                .collect(Collectors.toMap(
-                        NodeConfig.Member::name, member -> member.host() + ":" + member.controlPort()));
         return new ControlScope(
                 parts.store,
                 parts.vhosts,
@@ -94,7 +90,6 @@ final class BrokerControl {
                 parts.planner,
                 parts.bridges,
                 config.shovels(),
-                addresses,
                 listeners(config),
                 () -> certificates(config),
                 version,

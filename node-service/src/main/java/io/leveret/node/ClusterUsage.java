@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +29,11 @@ final class ClusterUsage implements UsageElsewhere {
     /** A link that is silent for longer is closed, which ends the request. Opening a connection may take as long. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
 
-    private final List<NodeName> others;
+    private final Supplier<List<NodeName>> others;
     private volatile @Nullable PeerRequests requests;
 
     /** @param others the other nodes of the cluster */
-    ClusterUsage(List<NodeName> others) {
+    ClusterUsage(Supplier<List<NodeName>> others) {
         this.others = others;
     }
 
@@ -54,7 +55,7 @@ final class ClusterUsage implements UsageElsewhere {
         if (ready == null) {
             return CompletableFuture.completedFuture(Usage.NONE);
         }
-        List<CompletableFuture<Usage>> answers = others.stream()
+        List<CompletableFuture<Usage>> answers = others.get().stream()
                 .map(each -> ready.ask(each, question(user, vhost), ANSWER_NANOS_MAX)
                         .thenApply(ClusterUsage::read)
                         .toCompletableFuture())

@@ -1,12 +1,17 @@
 package io.leveret.node;
 
+import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.DiskProbe;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.FolderLock;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
 import io.leveret.node.standby.Lease;
 import io.leveret.node.standby.Standby;
 import java.io.IOException;
@@ -22,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param lease null: no other process waits for the data
  */
 record DataFolder(Path path, @Nullable Lease lease) {
+    private static final String JOURNAL = "journal";
+    /** Exists while the data is being deleted, so that no start uses a part of it. */
+    private static final String RESETTING = "resetting";
+
     /**
      * Locks the folder against other processes of this machine. Closing the result also ends the lease.
      *
@@ -30,10 +39,7 @@ record DataFolder(Path path, @Nullable Lease lease) {
     AutoCloseable lock() throws IOException {
         Lease held = lease;
         if (held == null) {
-            if (Standby.isUsed(path)) {
-                throw new IOException("the data in " + path + " belongs to a node with LEVERET_STANDBY=true");
-            }
-            return FolderLock.take(path);
+            return lockWithoutLease();
         }
         FolderLock lock = null;
         try {
@@ -50,8 +56,33 @@ record DataFolder(Path path, @Nullable Lease lease) {
         }
     }
 
+    /** As {@link #lock}, for a node without a standby. */
+    FolderLock lockWithoutLease() throws IOException {
+        if (Standby.isUsed(path)) {
+            throw new IOException("the data in " + path + " belongs to a node with LEVERET_STANDBY=true");
+        }
+        return FolderLock.take(path);
+    }
+
+    /** Deletes messages and metadata. Other files stay, such as the secret. The caller holds the lock. */
+    void reset(Randomness randomness, NodeClock clock) throws IOException {
+        new AtomicFile(path.resolve(RESETTING)).write(new byte[0]);
+        finishReset(randomness, clock);
+    }
+
+    /** Completes a reset that was interrupted, if there was one. The caller holds the lock. */
+    void finishReset(Randomness randomness, NodeClock clock) throws IOException {
+        if (Files.exists(path.resolve(RESETTING))) {
+            FileTree.delete(MetadataFolder.in(path));
+            FileTree.delete(path.resolve(JOURNAL));
+            NodeIdentity.renew(path, randomness, clock);
+            Files.delete(path.resolve(RESETTING));
+            AtomicFile.fsyncFolder(path);
+        }
+    }
+
     FileJournal openJournal(NodeClock clock, FaultHandler faults, DiskDeadline deadline) throws IOException {
-        Path folder = path.resolve("journal");
+        Path folder = path.resolve(JOURNAL);
         JournalSettings settings =
                 JournalSettings.standard(Files.getFileStore(path).getTotalSpace());
         return lease == null

@@ -1,23 +1,22 @@
 package io.leveret.node;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.shovel.ShovelDefinition;
 import io.leveret.node.standby.StandbySettings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a node from environment variables. The names are the same in {@code bin/leveret}, in compose files
  * and in containers. {@code docs/configuration.md} describes each.
  *
- * @param members the fixed list of the cluster's nodes, including this one
+ * @param members the nodes that a new node looks for, including itself
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
  * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
  * @param netTickTime a node that is silent for this long counts as down
@@ -30,7 +29,8 @@ public record NodeConfig(
         NodeName nodeName,
         Path data,
         String secret,
-        List<Member> members,
+        List<MemberAddress> members,
+        DiscoverySettings discovery,
         AmqpSettings amqp,
         String clusterInterface,
         Duration netTickTime,
@@ -52,43 +52,8 @@ public record NodeConfig(
 
     private static final int STANDBY_SECONDS_MAX = 3_600;
 
-    /**
-     * The address and ports of a node for the other nodes.
-     *
-     * @param host a name or an address on the cluster's interface; an IPv6 address is in brackets
-     */
-    public record Member(NodeName name, String host, int linkPort, int hazelcastPort, int raftPort, int controlPort) {
-        private static final int LINK = 25_672;
-        private static final int HAZELCAST = 5_701;
-        private static final int RAFT = 25_681;
-        private static final int CONTROL = 15_681;
-        private static final int PARTS = 5;
-
-        /** A colon that is not part of an IPv6 address in brackets. */
-        private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
-
-        /** Parses {@code name=host[:link:hazelcast:raft:control]}. Without ports the defaults apply. */
-        static Member parse(String text) {
-            int equals = text.indexOf('=');
-            String[] parts = COLON.split(text.substring(equals + 1), -1);
-            if (equals < 1 || parts[0].isEmpty() || (parts.length != 1 && parts.length != PARTS)) {
-                throw new ConfigException("LEVERET_INITIAL_MEMBERS: '" + text
-                        + "' is not name=host or name=host:link:hazelcast:raft:control");
-            }
-            boolean isShort = parts.length == 1;
-            String where = "LEVERET_INITIAL_MEMBERS";
-            return new Member(
-                    new NodeName(text.substring(0, equals).strip()),
-                    parts[0],
-                    isShort ? LINK : EnvironmentSettings.port(where, parts[1]),
-                    isShort ? HAZELCAST : EnvironmentSettings.port(where, parts[2]),
-                    isShort ? RAFT : EnvironmentSettings.port(where, parts[3]),
-                    isShort ? CONTROL : EnvironmentSettings.port(where, parts[4]));
-        }
-    }
-
     /** This node's own entry of the member list. */
-    public Member self() {
+    public MemberAddress self() {
         return members.stream()
                 .filter(each -> each.name().equals(nodeName))
                 .findFirst()
@@ -103,13 +68,14 @@ public record NodeConfig(
     public static NodeConfig fromEnvironment(Map<String, String> environment) {
         EnvironmentSettings settings = new EnvironmentSettings(environment);
         NodeName name = new NodeName(settings.text("LEVERET_NODE_NAME", "rabbit1@localhost"));
-        List<Member> members = members(settings.text("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
+        List<MemberAddress> members = members(settings.text("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
         return new NodeConfig(
                 name,
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
                 members,
+                DiscoverySettings.read(settings),
                 AmqpSettings.read(settings),
                 clusterInterface(settings),
                 netTickTime,
@@ -127,17 +93,16 @@ public record NodeConfig(
                 standby(settings, members));
     }
 
-    private static @Nullable StandbySettings standby(EnvironmentSettings settings, List<Member> members) {
+    private static @Nullable StandbySettings standby(EnvironmentSettings settings, List<MemberAddress> members) {
         Duration lease = settings.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, STANDBY_SECONDS_MAX);
         Duration margin = settings.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, STANDBY_SECONDS_MAX);
         if (!settings.flag("LEVERET_STANDBY")) {
             return null;
         }
-        if (members.size() > 1) {
+        if (members.size() > 1 || DiscoverySettings.read(settings).namesOthers()) {
             throw new ConfigException("LEVERET_STANDBY: a node of a cluster has no standby; its queues are mirrored");
         }
-        Member self = members.get(0);
-        return new StandbySettings(lease, margin, self.host() + ":" + self.controlPort());
+        return new StandbySettings(lease, margin, members.get(0).control());
     }
 
     private static String clusterInterface(EnvironmentSettings settings) {
@@ -167,20 +132,23 @@ public record NodeConfig(
         return Set.copyOf(users);
     }
 
-    private static List<Member> members(String list, NodeName self) {
-        List<Member> members = new ArrayList<>();
+    private static List<MemberAddress> members(String list, NodeName self) {
+        List<MemberAddress> members;
+        try {
+            members = MemberAddress.parseAll(list);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("LEVERET_INITIAL_MEMBERS: " + e.getMessage());
+        }
         Set<NodeName> names = new HashSet<>();
-        for (String each : list.split(",")) {
-            Member member = Member.parse(each.strip());
+        for (MemberAddress member : members) {
             if (!names.add(member.name())) {
                 throw new ConfigException("LEVERET_INITIAL_MEMBERS names " + member.name() + " twice");
             }
-            members.add(member);
         }
         if (!names.contains(self)) {
             throw new ConfigException("LEVERET_INITIAL_MEMBERS does not name this node, " + self);
         }
-        return List.copyOf(members);
+        return members;
     }
 
     @Override

@@ -1,12 +1,19 @@
 package io.leveret.node;
 
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ForceBoot;
 import io.leveret.node.control.ControlScope;
+import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.FolderLock;
 import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.standby.Standby;
 import io.leveret.node.standby.StandbySettings;
@@ -14,6 +21,9 @@ import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +39,13 @@ import org.slf4j.LoggerFactory;
  *    '------- stopping <---stopBroker()------'
  * </pre>
  *
- * <p>A standby is in the state waiting before it starts, as long as another process has the data folder.
+ * <p>A standby is in the state waiting before it starts, as long as another process has the data folder. A stopped
+ * node is in the state leaving while it is reset.
  */
-final class NodeProcess implements NodeControl {
+final class NodeProcess implements NodeControl, MemberControl {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+    private static final Duration LEAVE_WITHIN = Duration.ofMinutes(2);
+    private static final Duration CONTACT_WITHIN = Duration.ofSeconds(30);
 
     private final NodeConfig config;
     private final FaultHandler faults;
@@ -40,6 +53,10 @@ final class NodeProcess implements NodeControl {
     private final @Nullable TlsMaterial tls;
     private final Object lock = new Object();
     private final ProcessState state;
+    private final NodeClock clock = new SystemClock();
+    private final Randomness randomness = new SecureRandomness();
+    private final DataFolder ownData;
+    private final ClusterEntry entry;
     private volatile @Nullable Broker broker;
     private volatile @Nullable Standby waiting;
     /** Aborts a start that is under way, because it may wait for other nodes for as long as they are down. */
@@ -60,6 +77,8 @@ final class NodeProcess implements NodeControl {
         this.version = version;
         this.tls = tls;
         this.state = new ProcessState(readiness);
+        this.ownData = new DataFolder(config.data(), null);
+        this.entry = new ClusterEntry(config, clock, randomness, () -> isStopAsked);
     }
 
     @Override
@@ -111,10 +130,14 @@ final class NodeProcess implements NodeControl {
         StandbySettings settings = config.standby();
         if (settings == null) {
             state.starting();
-            return new Broker(config, new DataFolder(config.data(), null), faults, version, tls, state::paused);
+            withFolder(() -> {
+                ownData.finishReset(randomness, clock);
+                entry.find();
+            });
+            return new Broker(config, ownData, faults, version, tls, state::paused);
         }
         state.waiting();
-        Standby standby = new Standby(config.data(), settings, new SystemClock(), faults);
+        Standby standby = new Standby(config.data(), settings, clock, faults);
         waiting = standby;
         if (isStopAsked) {
             standby.stop();
@@ -184,23 +207,109 @@ final class NodeProcess implements NodeControl {
 
     @Override
     public void forceBoot() {
-        synchronized (lock) {
-            if (broker != null) {
-                throw new IllegalStateException("the broker must be stopped first");
+        whileStopped(() -> {
+            withFolder(() -> ForceBoot.prepare(
+                    PartSettings.of(config, config.data(), version, null).metadata(config.data())));
+            return true;
+        });
+    }
+
+    @Override
+    public MemberControl member() {
+        return this;
+    }
+
+    @Override
+    public Greeting greeting() {
+        return unchecked(entry::greeting);
+    }
+
+    @Override
+    public List<QueueName> reset(boolean isForced) {
+        return whileStopped(() -> {
+            boolean hasOthers = !isForced
+                    && entry.hasLog()
+                    && entry.stored().orElseThrow().members().size() > 1;
+            List<QueueName> lost = hasOthers ? leave() : List.of();
+            withFolder(() -> ownData.reset(randomness, clock));
+            LOG.info("this node was reset: it has no data, and belongs to no cluster");
+            return lost;
+        });
+    }
+
+    private List<QueueName> leave() throws IOException, InterruptedException {
+        Broker leaving = new Broker(config, ownData, faults, version, tls, isPaused -> {});
+        state.leaving();
+        broker = leaving;
+        try {
+            return leaving.leave(isStopAsked ? Duration.ZERO : LEAVE_WITHIN);
+        } finally {
+            leaving.abandon();
+            broker = null;
+            state.stopped();
+        }
+    }
+
+    @Override
+    public Optional<List<QueueName>> join(String control) {
+        return whileStopped(() -> {
+            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
+            boolean isSame = entry.stored()
+                    .filter(own -> own.clusterId().equals(cluster.clusterId()))
+                    .isPresent();
+            if (isSame && cluster.has(config.nodeName())) {
+                return Optional.empty();
             }
-            if (config.standby() != null) {
-                throw new IllegalStateException("a node with a standby belongs to no cluster");
-            }
-            try {
-                FolderLock held = FolderLock.take(config.data());
-                try {
-                    ForceBoot.prepare(new PartSettings(config, version, null).metadata(config.data()));
-                } finally {
-                    held.close();
+            List<QueueName> lost = reset(false);
+            withFolder(() -> entry.enter(cluster, true));
+            return Optional.of(lost);
+        });
+    }
+
+    /** Work of an operator's command. */
+    @FunctionalInterface
+    private interface Command<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    /** Work on the files of a broker that is closed. */
+    @FunctionalInterface
+    private interface FileWork {
+        void run() throws IOException;
+    }
+
+    private <T> T whileStopped(Command<T> command) {
+        if (config.standby() != null) {
+            throw new IllegalStateException("a node with a standby belongs to no cluster");
+        }
+        // A start holds the lock for as long as it waits for other nodes.
+        if (!state.isStarting()) {
+            synchronized (lock) {
+                if (broker == null) {
+                    return unchecked(command);
                 }
-            } catch (IOException e) {
-                throw new IllegalStateException(e.getMessage(), e);
             }
+        }
+        throw new IllegalStateException("the broker must be stopped first");
+    }
+
+    private static <T> T unchecked(Command<T> command) {
+        try {
+            return command.run();
+        } catch (IOException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw new IllegalStateException("this node is stopping", e);
+        }
+    }
+
+    private void withFolder(FileWork work) throws IOException {
+        FolderLock held = ownData.lockWithoutLease();
+        try {
+            work.run();
+        } finally {
+            held.close();
         }
     }
 }

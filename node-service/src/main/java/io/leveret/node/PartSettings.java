@@ -1,9 +1,13 @@
 package io.leveret.node;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.TlsConfig;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.membership.Member;
 import io.leveret.node.cluster.membership.MembershipSettings;
+import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.MetadataSettings;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.peer.PeerConfig;
@@ -13,6 +17,7 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.tls.TlsMaterial;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,12 +30,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives the settings of a broker's parts from the configuration of its node.
  *
+ * @param roster the cluster of the node when its broker starts
  * @param version the version of Leveret
  * @param tls null: without TLS, or before there is any connection
  */
 record PartSettings(
-        NodeConfig config, String version, @Nullable TlsMaterial tls) {
+        NodeConfig config,
+        Roster roster,
+        String version,
+        @Nullable TlsMaterial tls) {
     private static final int CLUSTER_NAME_BYTES = 12;
+
+    /**
+     * The settings for the cluster that a data folder belongs to.
+     *
+     * @throws IOException when its roster is damaged
+     */
+    static PartSettings of(NodeConfig config, Path data, String version, @Nullable TlsMaterial tls) throws IOException {
+        Roster roster = new RosterFile(data).read().orElse(new Roster(Roster.NO_ID, config.members()));
+        if (!roster.has(config.nodeName())) {
+            throw new IOException(
+                    "the data in " + data + " does not belong to " + config.nodeName() + ", but to one of "
+                            + roster.members().stream().map(MemberAddress::name).toList()
+                            + ". Give the node its former name, or an empty data folder");
+        }
+        return new PartSettings(config, roster.with(config.self()), version, tls);
+    }
 
     /** @param handshakes runs TLS handshakes */
     AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakes) {
@@ -61,11 +86,11 @@ record PartSettings(
     MetadataSettings metadata(Path data) {
         MetadataSettings usual = MetadataSettings.of(
                 config.nodeName(),
-                config.members().stream()
+                roster.members().stream()
                         .map(each -> new MetadataSettings.Voter(each.name(), each.host(), each.raftPort()))
                         .toList(),
                 config.clusterInterface(),
-                data.resolve("metadata"),
+                MetadataFolder.in(data),
                 clusterName(),
                 config.pauseAfter());
         return new MetadataSettings(
@@ -86,13 +111,18 @@ record PartSettings(
      * reveal the secret.
      */
     private String clusterName() {
-        byte[] named = ("leveret cluster " + config.secret()).getBytes(StandardCharsets.UTF_8);
+        byte[] named = ("leveret cluster " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(named);
             return "leveret-" + HexFormat.of().formatHex(digest, 0, CLUSTER_NAME_BYTES);
         } catch (NoSuchAlgorithmException every) {
             throw new IllegalStateException("every Java platform has SHA-256", every);
         }
+    }
+
+    /** A node that was reset keeps its secret and its address, and its former cluster may still call it. */
+    private String clusterSecret() {
+        return config.secret() + roster.clusterId();
     }
 
     private boolean isForCluster() {
@@ -105,7 +135,7 @@ record PartSettings(
                 config.nodeName(),
                 identity.boot(),
                 new InetSocketAddress(config.clusterInterface(), config.self().linkPort()),
-                config.secret().getBytes(StandardCharsets.UTF_8),
+                clusterSecret().getBytes(StandardCharsets.UTF_8),
                 config.netTickTime().toMillis(),
                 tls == null || !isForCluster() ? null : new PeerTls(tls::context, handshakes));
     }
@@ -115,10 +145,10 @@ record PartSettings(
     }
 
     MembershipSettings membership(NodeIdentity identity) {
-        NodeConfig.Member self = config.self();
+        MemberAddress self = config.self();
         Map<String, String> addresses = Map.of(
                 "link", self.host() + ":" + self.linkPort(),
-                "control", self.host() + ":" + self.controlPort(),
+                "control", self.control(),
                 "amqp", self.host() + ":" + config.amqp().port());
         return new MembershipSettings(
                 new Member(
@@ -130,7 +160,7 @@ record PartSettings(
                         addresses),
                 config.clusterInterface(),
                 self.hazelcastPort(),
-                config.members().stream()
+                roster.members().stream()
                         .map(each -> each.host() + ":" + each.hazelcastPort())
                         .toList(),
                 clusterName());

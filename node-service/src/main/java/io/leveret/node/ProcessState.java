@@ -14,7 +14,9 @@ final class ProcessState {
         WAITING,
         STARTING,
         RUNNING,
-        STOPPING
+        STOPPING,
+        /** The node takes part in its cluster only to leave it. */
+        LEAVING
     }
 
     private final Consumer<Boolean> readiness;
@@ -33,6 +35,10 @@ final class ProcessState {
     synchronized void starting() {
         phase = Phase.STARTING;
         isPaused = false;
+    }
+
+    void leaving() {
+        enter(Phase.LEAVING);
     }
 
     void running() {
@@ -68,9 +74,9 @@ final class ProcessState {
         phase = Phase.STOPPED;
     }
 
-    /** Whether the broker is about to start, or waits for that. */
+    /** Whether the broker is about to start, waits for that, or starts only to leave. */
     synchronized boolean isStarting() {
-        return phase == Phase.STARTING || phase == Phase.WAITING;
+        return phase == Phase.STARTING || phase == Phase.WAITING || phase == Phase.LEAVING;
     }
 
     /** The state in the words of the control API. */

@@ -50,6 +50,7 @@ class ArchitectureTest {
             entry("cluster.membership", Set.of("runtime")),
             entry("cluster.peer", Set.of("tls", "runtime")),
             entry("cluster.metadata", Set.of("broker.message", "broker.definitions", "runtime")),
+            entry("cluster.discovery", Set.of("broker.message", "cluster.metadata", "runtime")),
             entry("cluster.placement", Set.of("broker.definitions", "cluster.metadata", "runtime")),
             entry("cluster.replication.core", Set.of("broker.message", "broker.queue")),
             entry(
@@ -118,6 +119,7 @@ class ArchitectureTest {
                             "cluster.metadata",
                             "cluster.replication",
                             "cluster.origin",
+                            "cluster.discovery",
                             "runtime")));
 
     /** Libraries that only the named packages may use. */

@@ -36,6 +36,7 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.FollowedCluster;
+import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
 import io.leveret.node.federation.Federation;
 import io.leveret.node.journal.FileJournal;
@@ -277,6 +278,11 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     @Override
     public void stopBroker() {
         isStopped = true;
+    }
+
+    @Override
+    public MemberControl member() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -178,7 +178,7 @@ final class ClusterView {
             query += "&" + each.getKey().age() + "=" + each.getValue().ageSeconds();
             query += "&" + each.getKey().interval() + "=" + each.getValue().everySeconds();
         }
-        return peers.ask(scope.controlAddresses(), node, "GET", "/node/report" + query, new byte[0])
+        return peers.ask(scope.store().cluster(), node, "GET", "/node/report" + query, new byte[0])
                 .thenApply(answer ->
                         answer.status() == 200 ? Json.convert(Json.parse(answer.body()), NodeReport.class) : null)
                 .toCompletableFuture();
@@ -203,7 +203,7 @@ final class ClusterView {
 
     /** Forwards a request to the node that can process it. */
     Answer forward(NodeName node, String method, String path, byte[] body) {
-        PeerControl.PeerAnswer answer = Await.result(peers.ask(scope.controlAddresses(), node, method, path, body));
+        PeerControl.PeerAnswer answer = Await.result(peers.ask(scope.store().cluster(), node, method, path, body));
         return answer.body().length == 0
                 ? new Answer(answer.status(), null, Map.of())
                 : new Answer(answer.status(), Json.parse(answer.body()), Map.of());
@@ -220,7 +220,7 @@ final class ClusterView {
         List<NodeName> order = List.copyOf(nodes);
         List<CompletableFuture<@Nullable JsonNode>> asked = new ArrayList<>();
         for (NodeName node : order) {
-            asked.add(peers.ask(scope.controlAddresses(), node, "GET", path, new byte[0])
+            asked.add(peers.ask(scope.store().cluster(), node, "GET", path, new byte[0])
                     .<@Nullable JsonNode>thenApply(answer -> answer.status() == 200 ? Json.parse(answer.body()) : null)
                     .toCompletableFuture());
         }

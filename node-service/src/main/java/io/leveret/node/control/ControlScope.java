@@ -15,14 +15,12 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.shovel.ShovelDefinition;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The parts of the running broker that the control API uses.
  *
  * @param bridges the shovels and other bridges of this node
  * @param staticShovels from the configuration of this node
- * @param controlAddresses the control addresses of the other nodes, as host:port
  * @param version the version of the product
  * @param listeners the ports of this node
  * @param certificates the certificates of the listener with TLS
@@ -40,7 +38,6 @@ public record ControlScope(
         Planner planner,
         Bridges bridges,
         List<ShovelDefinition> staticShovels,
-        Map<NodeName, String> controlAddresses,
         List<ListenerView> listeners,
         ListenerCertificates.Source certificates,
         String version,

@@ -8,7 +8,7 @@ public interface NodeControl {
     @Nullable
     ControlScope scope();
 
-    /** {@code starting}, {@code running}, {@code paused}, {@code stopping} or {@code stopped}. */
+    /** {@code starting}, {@code running}, {@code paused}, {@code stopping}, {@code leaving} or {@code stopped}. */
     String state();
 
     /**
@@ -28,4 +28,7 @@ public interface NodeControl {
      * @throws IllegalStateException when the broker is not stopped, or the preparation fails
      */
     void forceBoot();
+
+    /** How this process enters and leaves a cluster. */
+    MemberControl member();
 }

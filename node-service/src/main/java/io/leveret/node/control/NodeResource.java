@@ -3,7 +3,9 @@ package io.leveret.node.control;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.control.ClusterView.Selection;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /** Requests that concern this node alone: its process, and its report to the other nodes. */
@@ -20,6 +22,10 @@ final class NodeResource {
                 .add("POST", "node/process/start_app", this::start)
                 .add("POST", "node/process/stop_app", this::stop)
                 .add("POST", "node/process/force_boot", this::forceBoot)
+                .add("GET", Greetings.PATH, this::greet)
+                .add("POST", "node/process/reset", request -> reset(false))
+                .add("POST", "node/process/force_reset", request -> reset(true))
+                .add("POST", "node/process/join_cluster", this::join)
                 .add(
                         "GET",
                         "node/listeners",
@@ -51,11 +57,44 @@ final class NodeResource {
         return acted(resources.node()::forceBoot);
     }
 
-    /** Runs an action of the process. A failure is answered with its reason. */
+    private Answer greet(ControlRequest request) {
+        return answered(
+                () -> Answer.of(Greetings.Body.of(resources.node().member().greeting())));
+    }
+
+    private Answer reset(boolean isForced) {
+        return answered(() -> deleted(resources.node().member().reset(isForced)));
+    }
+
+    private Answer join(ControlRequest request) {
+        String control = request.required("control").asString("");
+        return answered(() -> resources
+                .node()
+                .member()
+                .join(control)
+                .map(NodeResource::deleted)
+                .orElse(Answer.of(Map.of("already_member", true))));
+    }
+
+    private static Answer deleted(List<QueueName> queues) {
+        return Answer.of(Map.of(
+                "deleted_queues",
+                queues.stream()
+                        .map(each -> Map.of("vhost", each.vhost().value(), "name", each.value()))
+                        .toList()));
+    }
+
     private static Answer acted(Runnable act) {
-        try {
+        return answered(() -> {
             act.run();
             return Answer.done();
+        });
+    }
+
+    /** Runs an action of the process. A failure is answered with its reason. */
+    private static Answer answered(Supplier<Answer> act) {
+        try {
+            return act.get();
         } catch (IllegalStateException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
         }

@@ -1,8 +1,10 @@
 package io.leveret.node.control;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Receivers;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import java.net.URI;
@@ -12,7 +14,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -54,12 +55,16 @@ final class PeerControl {
     }
 
     /** @param path the encoded path after {@code /control}, with its query */
-    CompletionStage<PeerAnswer> ask(
-            Map<NodeName, String> addresses, NodeName node, String method, String path, byte[] body) {
-        String address = addresses.get(node);
+    CompletionStage<PeerAnswer> ask(ClusterImage image, NodeName node, String method, String path, byte[] body) {
+        MemberAddress address = image.addresses().get(node);
         if (address == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("no address of " + node));
         }
+        return ask(address.control(), method, path, body);
+    }
+
+    /** @param address as host:port */
+    CompletionStage<PeerAnswer> ask(String address, String method, String path, byte[] body) {
         Request request = new Request(address, method, "/control" + path, body);
         return send(request)
                 .thenCompose(response -> receivers.isMisdirected(

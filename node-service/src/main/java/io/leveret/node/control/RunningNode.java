@@ -28,6 +28,11 @@ record RunningNode(ControlScope scope) implements NodeControl {
     }
 
     @Override
+    public MemberControl member() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void forceBoot() {
         throw new UnsupportedOperationException();
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.ControlSignature;
@@ -119,9 +120,12 @@ class PeersTest {
     }
 
     private ControlScope scope() {
-        Map<NodeName, String> addresses = new HashMap<>();
-        servers.forEach((node, server) ->
-                addresses.put(node, "127.0.0.1:" + server.getAddress().getPort()));
+        servers.forEach((node, server) -> store.propose(new ClusterCommand.PutAddress(
+                        new MemberAddress(
+                                node, "127.0.0.1", 1, 1, 1, server.getAddress().getPort()),
+                        List.of()))
+                .toCompletableFuture()
+                .join());
         return new ControlScope(
                 store,
                 null,
@@ -135,7 +139,6 @@ class PeersTest {
                 null,
                 null,
                 List.of(),
-                addresses,
                 List.of(new ListenerView(SELF.value(), "amqp", "::", 1)),
                 List::of,
                 "1",
@@ -278,6 +281,11 @@ class PeersTest {
 
         @Override
         public void stopBroker() {}
+
+        @Override
+        public MemberControl member() {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public void forceBoot() {}

@@ -8,13 +8,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the members of a cluster as {@code cluster_formation.*} says: from a list, or from the names of pods. */
+/** Finds the members of a cluster as {@code cluster_formation.*} says: from a list, the DNS, or the names of pods. */
 final class Discovery {
+    static final String DNS = "LEVERET_DISCOVERY_DNS";
+
     private static final String PREFIX = "cluster_formation.";
     private static final String BACKEND = PREFIX + "peer_discovery_backend";
     private static final String SIZE = PREFIX + "target_cluster_size_hint";
+    private static final String HOSTNAME = PREFIX + "dns.hostname";
     private static final String NODES = PREFIX + "classic_config.nodes.";
     private static final Pattern POD = Pattern.compile("(.+-)[0-9]+");
     private static final int NODES_MAX = 99;
@@ -56,8 +60,12 @@ final class Discovery {
         return setting == null ? "" : setting.value();
     }
 
-    /** The nodes of the cluster; empty: this node is alone. */
-    List<String> members(String self) {
+    /**
+     * The nodes of the cluster, as far as the settings name them.
+     *
+     * @param variables receives the settings with which the node looks for further ones
+     */
+    List<String> members(String self, Map<String, String> variables) {
         Setting backend = settings.getOrDefault(BACKEND, new Setting("", BACKEND, "classic_config"));
         String name = backend.value().replaceFirst("^rabbit_peer_discovery_", "");
         switch (name) {
@@ -69,8 +77,22 @@ final class Discovery {
                 }
                 return nodes;
             }
+            case "dns" -> {
+                if (value(HOSTNAME).isEmpty() || value(SIZE).isEmpty()) {
+                    remarks.fault(
+                            backend,
+                            "say with " + HOSTNAME + " which name leads to all nodes, and with " + SIZE
+                                    + " how many found the cluster. Nodes that do not see each other yet could found several otherwise");
+                }
+                variables.put(DNS, value(HOSTNAME));
+                variables.put("LEVERET_EXPECTED_NODES", value(SIZE));
+                return List.of();
+            }
             case "k8s" -> {
-                return pods(backend);
+                // A pod that was added by scaling has a higher number than the size says.
+                return Stream.concat(pods(backend).stream(), Stream.of(self))
+                        .distinct()
+                        .toList();
             }
             default -> {
                 remarks.fault(

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of RabbitMQ that a process finds when it starts, as variables of Leveret. They come from these places, and
@@ -27,6 +29,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     private static final String NAME = "LEVERET_NODE_NAME";
     private static final String MEMBERS = "LEVERET_INITIAL_MEMBERS";
     private static final String INTERFACE = "LEVERET_CLUSTER_INTERFACE";
+    private static final String JOIN = "LEVERET_JOIN";
     private static final int SECRET_LENGTH_USUAL = 16;
 
     /**
@@ -64,8 +67,8 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     private static RabbitMqSettings read(Map<String, String> environment, String host, Remarks remarks) {
         boolean isAbsent = environment.keySet().stream()
                 .noneMatch(each -> each.startsWith("RABBITMQ_")
-                        || each.equals(SettingFiles.FOLDER)
-                        || each.equals(StateFolder.VARIABLE));
+                        || Set.of(SettingFiles.FOLDER, StateFolder.VARIABLE, JOIN, Discovery.DNS)
+                                .contains(each));
         if (isAbsent) {
             return new RabbitMqSettings(Map.copyOf(environment), List.of());
         }
@@ -108,17 +111,28 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         String given = environment.getOrDefault("RABBITMQ_NODENAME", environment.get("RABBITMQ_NODE_NAME"));
         String own = environment.getOrDefault(NAME, "");
         String self = own.isBlank() ? discovery.nodeName(given == null || given.isBlank() ? null : given) : own;
-        List<String> members = discovery.members(self);
+        List<String> members = discovery.members(self, variables);
         if (own.isBlank()) {
             variables.put(NAME, self);
         }
-        if (members.size() > 1) {
+        String contact =
+                environment.getOrDefault("RABBITMQ_CLUSTER_NODE_NAME", "").strip();
+        if (!contact.isEmpty() && !contact.equals(self)) {
+            variables.put(JOIN, host(contact));
+        }
+        boolean isLooking = members.size() > 1
+                || Stream.of(JOIN, Discovery.DNS)
+                        .anyMatch(each -> variables.containsKey(each) || environment.containsKey(each));
+        if (isLooking || own.isBlank()) {
             variables.put(
                     MEMBERS,
-                    members.stream()
-                            .map(each -> each + "=" + each.substring(each.indexOf('@') + 1))
-                            .collect(Collectors.joining(",")));
-            variables.putIfAbsent(INTERFACE, self.substring(self.indexOf('@') + 1));
+                    (members.isEmpty() ? List.of(self) : members)
+                            .stream().map(each -> each + "=" + host(each)).collect(Collectors.joining(",")));
+            variables.putIfAbsent(INTERFACE, host(self));
         }
+    }
+
+    private static String host(String node) {
+        return node.substring(node.indexOf('@') + 1);
     }
 }

@@ -98,10 +98,6 @@ final class Variables {
                 variables.put("LEVERET_SECRET", Cookie.secret(value));
             case "RABBITMQ_VM_MEMORY_HIGH_WATERMARK" ->
                 put(name, "vm_memory_high_watermark." + (value.contains(".") ? "relative" : "absolute"), value);
-            case "RABBITMQ_CLUSTER_NODE_NAME" ->
-                remarks.missing(
-                        new Setting(name, name, value),
-                        "a node does not join another one when it starts: name all nodes in LEVERET_INITIAL_MEMBERS");
             case "RABBITMQ_MANAGEMENT_ALLOW_WEB_ACCESS" -> {
                 if (isYes(value)) {
                     put(name, "loopback_users", "none");

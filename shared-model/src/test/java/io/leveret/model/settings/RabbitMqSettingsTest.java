@@ -190,6 +190,30 @@ class RabbitMqSettingsTest {
     }
 
     @Test
+    void discoveryByDnsNeedsTheNumberOfNodes() throws IOException {
+        String dns = "cluster_formation.peer_discovery_backend = dns\ncluster_formation.dns.hostname = mq\n";
+        write("rabbitmq.conf", dns);
+        assertThatThrownBy(this::read)
+                .hasMessageContaining("rabbitmq.conf:1")
+                .hasMessageContaining("target_cluster_size_hint");
+
+        write("rabbitmq.conf", dns + "cluster_formation.target_cluster_size_hint = 3\n");
+        assertThat(read().environment())
+                .containsEntry("LEVERET_DISCOVERY_DNS", "mq")
+                .containsEntry("LEVERET_EXPECTED_NODES", "3")
+                .containsEntry("LEVERET_INITIAL_MEMBERS", "rabbit@mq1=mq1");
+    }
+
+    @Test
+    void aNodeJoinsTheNodeThatItsImageNamesUnlessItIsThatNode() {
+        environment.put("RABBITMQ_CLUSTER_NODE_NAME", "rabbit@stats");
+        assertThat(value("LEVERET_JOIN")).isEqualTo("stats");
+
+        environment.put("RABBITMQ_NODE_NAME", "rabbit@stats");
+        assertThat(value("LEVERET_JOIN")).isEmpty();
+    }
+
+    @Test
     void podsFindEachOtherByNumber() throws IOException {
         write("rabbitmq.conf", """
                 cluster_formation.peer_discovery_backend = rabbit_peer_discovery_k8s

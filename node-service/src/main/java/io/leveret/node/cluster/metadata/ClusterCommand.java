@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.metadata;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import java.util.List;
@@ -47,6 +48,16 @@ public sealed interface ClusterCommand {
      * A node that is down will never return. Its replicas are removed, and queues that only this node held are deleted.
      */
     record ForgetNode(NodeName node) implements ClusterCommand {}
+
+    /** Like {@link ForgetNode}, but refused while a mirrored queue needs the node. The node proposes this itself. */
+    record LeaveCluster(NodeName node) implements ClusterCommand {}
+
+    /**
+     * A node says where it can be reached.
+     *
+     * @param founders all voters as this node knows them; they count only while the cluster has no addresses
+     */
+    record PutAddress(MemberAddress own, List<MemberAddress> founders) implements ClusterCommand {}
 
     /** The leader has taken over and may commit. */
     record Open(List<Step> steps) implements ClusterCommand {

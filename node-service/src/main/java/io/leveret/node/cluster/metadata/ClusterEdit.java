@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -36,6 +37,7 @@ final class ClusterEdit {
 
     DefinitionsImage definitions = DefinitionsImage.EMPTY;
     TreePMap<NodeName, ClusterNode> nodes = TreePMap.empty();
+    TreePMap<NodeName, MemberAddress> addresses = TreePMap.empty();
     TreePMap<QueueName, QueuePlacement> placements = TreePMap.empty();
     TreePMap<Long, QueueName> names = TreePMap.empty();
     TreePMap<ExchangeName, Long> transientExchanges = TreePMap.empty();
@@ -60,6 +62,7 @@ final class ClusterEdit {
     ClusterEdit(ClusterImage from, long entry) {
         definitions = from.definitions;
         nodes = from.nodes;
+        addresses = from.addresses;
         placements = from.placements;
         names = from.names;
         transientExchanges = from.transientExchanges;
@@ -108,6 +111,10 @@ final class ClusterEdit {
     boolean isLive(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isLive();
+    }
+
+    void put(MemberAddress member) {
+        addresses = addresses.plus(member.name(), member);
     }
 
     void put(ClusterNode node) {

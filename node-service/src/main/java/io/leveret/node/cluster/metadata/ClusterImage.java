@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -8,6 +9,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class ClusterImage {
 
     final DefinitionsImage definitions;
     final TreePMap<NodeName, ClusterNode> nodes;
+    final TreePMap<NodeName, MemberAddress> addresses;
     final TreePMap<QueueName, QueuePlacement> placements;
     final TreePMap<Long, QueueName> names;
     /** Exchanges that are not durable, with the log index of their declaration. */
@@ -46,6 +49,7 @@ public final class ClusterImage {
     ClusterImage(ClusterEdit edit) {
         this.definitions = edit.definitions;
         this.nodes = edit.nodes;
+        this.addresses = edit.addresses;
         this.placements = edit.placements;
         this.names = edit.names;
         this.transientExchanges = edit.transientExchanges;
@@ -72,6 +76,19 @@ public final class ClusterImage {
     /** All nodes that have ever started and were not forgotten, by name. */
     public SortedMap<NodeName, ClusterNode> nodes() {
         return nodes;
+    }
+
+    /** The addresses of the members, by name. The address of a node is here before the node is up. */
+    public SortedMap<NodeName, MemberAddress> addresses() {
+        return addresses;
+    }
+
+    /**
+     * The mirrored queues that could lose messages if the node left for good: no other live node has them in sync, or
+     * the node may have messages that their leader lacks.
+     */
+    public List<QueueName> queuesNeeding(NodeName node) {
+        return NodeRules.needing(new ClusterEdit(this, index), node);
     }
 
     public @Nullable ClusterNode node(NodeName name) {

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.metadata;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.ChangeCodec;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -15,6 +16,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.ForceLeader;
 import io.leveret.node.cluster.metadata.ClusterCommand.ForgetNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.Form;
 import io.leveret.node.cluster.metadata.ClusterCommand.Join;
+import io.leveret.node.cluster.metadata.ClusterCommand.LeaveCluster;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
 import io.leveret.node.cluster.metadata.ClusterCommand.MergeDone;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
@@ -22,6 +24,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeLeaving;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeUp;
 import io.leveret.node.cluster.metadata.ClusterCommand.Open;
+import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
 import io.leveret.node.cluster.metadata.ClusterCommand.Rebuild;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
@@ -51,6 +54,7 @@ final class CommandCodec {
     static {
         cluster();
         tasks();
+        members();
         leadership();
         placement();
     }
@@ -167,6 +171,19 @@ final class CommandCodec {
                 in -> new SetDraining(node(in), in.getFlag()));
         form(8, ForgetNode.class, (out, c) -> out.putText(c.node().value()), in -> new ForgetNode(node(in)));
         form(9, RaiseGeneration.class, (out, c) -> out.putVar(c.generation()), in -> new RaiseGeneration(in.getInt()));
+    }
+
+    private static void members() {
+        form(
+                12,
+                PutAddress.class,
+                (out, c) -> {
+                    out.putText(c.own().toString());
+                    list(out, c.founders(), (to, each) -> to.putText(each.toString()));
+                },
+                in -> new PutAddress(
+                        MemberAddress.parse(in.getText()), list(in, from -> MemberAddress.parse(from.getText()))));
+        form(13, LeaveCluster.class, (out, c) -> out.putText(c.node().value()), in -> new LeaveCluster(node(in)));
     }
 
     private static void tasks() {

@@ -15,6 +15,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.ForceLeader;
 import io.leveret.node.cluster.metadata.ClusterCommand.ForgetNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.Form;
 import io.leveret.node.cluster.metadata.ClusterCommand.Join;
+import io.leveret.node.cluster.metadata.ClusterCommand.LeaveCluster;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
 import io.leveret.node.cluster.metadata.ClusterCommand.MergeDone;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
@@ -22,6 +23,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeLeaving;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeUp;
 import io.leveret.node.cluster.metadata.ClusterCommand.Open;
+import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
 import io.leveret.node.cluster.metadata.ClusterCommand.Rebuild;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
@@ -52,6 +54,8 @@ final class CommandRules {
             rule(NodeLeaving.class, (edit, c) -> NodeRules.down(edit, c.node(), c.boot(), Cause.STOP)),
             rule(SetDraining.class, NodeRules::setDraining),
             rule(ForgetNode.class, NodeRules::forget),
+            rule(LeaveCluster.class, NodeRules::leave),
+            rule(PutAddress.class, NodeRules::putAddress),
             rule(Open.class, CommandRules::open),
             rule(Join.class, CommandRules::join),
             rule(Shrink.class, CommandRules::shrink),

@@ -5,9 +5,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -26,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * no data, and some voter has a log --------------> the leader removes this node from the voters; the node begins
  *                                                   empty; the leader adds it again
  * no data, and some voter does not answer --------> ask again
+ * no data, and the node was told to join ----------> it never begins with the list of voters
  * data was damaged, and no other voter has any ---> ask again; an operator must restore it
  * </pre>
  *
@@ -37,6 +42,8 @@ final class GroupFormation {
     private static final String FILE = "begun";
     private static final String WITH_VOTERS = "with voters";
     private static final String EMPTY = "empty";
+    private static final String JOINED = "joined";
+    private static final String JOINING = "joining";
     private static final String LOST = "lost";
 
     private final MetadataSettings settings;
@@ -64,7 +71,7 @@ final class GroupFormation {
                         .toString());
     }
 
-    /** How the data of this node was begun: true with the list of voters, false empty; null when there is no data. */
+    /** Whether this node has become a voter with its data; null when there is no data. */
     static @Nullable Boolean begun(MetadataSettings settings, int generation) throws IOException {
         if (!Files.isDirectory(groupFolder(settings, generation))) {
             return null;
@@ -78,9 +85,14 @@ final class GroupFormation {
         new AtomicFile(settings.folder().resolve(FILE)).write(LOST.getBytes(StandardCharsets.UTF_8));
     }
 
-    private boolean isLost() throws IOException {
+    /** Notes that this node joins a cluster that exists, so that it never takes part in forming a new one. */
+    static void joining(Path folder) throws IOException {
+        new AtomicFile(folder.resolve(FILE)).write(JOINING.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private boolean isNoted(String word) throws IOException {
         Optional<byte[]> content = file.read();
-        return content.isPresent() && new String(content.get(), StandardCharsets.UTF_8).equals(LOST);
+        return content.isPresent() && new String(content.get(), StandardCharsets.UTF_8).equals(word);
     }
 
     /** The generation of this node's data. It is that of the cluster after {@link #step} has returned true. */
@@ -135,11 +147,11 @@ final class GroupFormation {
         }
         if (isSomewhere) {
             beginEmpty();
-        } else if (!isUnknown && isLost()) {
+        } else if (!isUnknown && isNoted(LOST)) {
             throw new IOException(
                     "the metadata of this node was damaged, and no other node has any. Restore the folder "
                             + settings.folder() + " of one node from a copy");
-        } else if (!isUnknown) {
+        } else if (!isUnknown && !isNoted(JOINING)) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
             begin(WITH_VOTERS, true);
             isComplete = true;
@@ -184,42 +196,79 @@ final class GroupFormation {
             return;
         }
         LOG.info("the cluster has metadata and this node has none: it joins empty");
-        List<RaftPeer> without = voters.without(raft.self());
-        if (without.size() < voters.current().size()) {
-            raft.vote(voters.leader(), voters.current(), without);
+        if (voters.has(raft.self())) {
+            raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
         }
         begin(EMPTY, false);
     }
 
+    /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
     private void rejoin() throws IOException {
-        if (raft.leader() != null) {
-            isComplete = true;
-            return;
+        if (!raft.isLeader()) {
+            Voters voters = voters();
+            if (voters == null) {
+                return;
+            }
+            if (!voters.has(raft.self())) {
+                List<RaftPeer> with = new ArrayList<>(voters.current());
+                // A node that was alone may have listened on another address when it began its log.
+                with.replaceAll(each -> raft.others().stream()
+                        .filter(known -> known.getId().equals(each.getId()))
+                        .findFirst()
+                        .orElse(each));
+                with.add(raft.selfPeer());
+                raft.vote(voters.leader(), voters.current(), with);
+            }
         }
-        Voters voters = voters();
-        if (voters == null) {
-            return;
-        }
-        List<RaftPeer> with = new ArrayList<>(voters.without(raft.self()));
-        if (with.size() == voters.current().size()) {
-            with.add(raft.selfPeer());
-            raft.vote(voters.leader(), voters.current(), with);
-        }
+        file.write(JOINED.getBytes(StandardCharsets.UTF_8));
         isComplete = true;
+    }
+
+    /** Whether the Raft leader says that this node is no voter. */
+    boolean isRemoved() {
+        Voters voters = voters();
+        return voters != null && !voters.has(raft.self());
+    }
+
+    /** Asks the Raft leader to remove this node from the voters. Returns true when it is none any more. */
+    boolean resign() {
+        Voters voters = voters();
+        try {
+            if (voters != null && voters.has(raft.self())) {
+                raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+            }
+            return voters != null;
+        } catch (IOException e) {
+            LOG.info("still a member of the metadata group: {}", e.toString());
+            return false;
+        }
     }
 
     /** The Raft leader and the voters, according to the leader. */
     private record Voters(RaftPeerId leader, List<RaftPeer> current) {
+        boolean has(RaftPeerId node) {
+            return current.stream().anyMatch(each -> each.getId().equals(node));
+        }
+
         List<RaftPeer> without(RaftPeerId node) {
             return current.stream().filter(each -> !each.getId().equals(node)).toList();
         }
     }
 
+    /** Looks for the leader, also among nodes that have joined since this one got its list. */
     private @Nullable Voters voters() {
-        for (RaftPeer other : raft.others()) {
-            GroupInfoReply answer = answerOf(other.getId());
-            if (answer != null && answer.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
-                return new Voters(other.getId(), List.copyOf(answer.getGroup().getPeers()));
+        Deque<RaftPeer> toAsk = new ArrayDeque<>(raft.others());
+        toAsk.addAll(raft.members());
+        Set<RaftPeerId> asked = new HashSet<>(Set.of(raft.self()));
+        for (RaftPeer other = toAsk.poll(); other != null; other = toAsk.poll()) {
+            raft.learn(List.of(other));
+            GroupInfoReply answer = asked.add(other.getId()) ? answerOf(other.getId()) : null;
+            if (answer != null) {
+                List<RaftPeer> current = List.copyOf(answer.getGroup().getPeers());
+                if (answer.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
+                    return new Voters(other.getId(), current);
+                }
+                toAsk.addAll(current);
             }
         }
         return null;

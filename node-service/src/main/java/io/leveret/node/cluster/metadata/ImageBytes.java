@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -22,7 +23,8 @@ final class ImageBytes {
     /** "LVMI" */
     private static final int MAGIC = 0x4c564d49;
 
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
+    private static final int VERSION_WITHOUT_ADDRESSES = 3;
 
     private ImageBytes() {}
 
@@ -55,19 +57,21 @@ final class ImageBytes {
             out.putVar(owner.boot());
             out.putVar(owner.since());
         });
+        out.putVar(image.addresses.size());
+        image.addresses.values().forEach(each -> out.putText(each.toString()));
         return out.sealed();
     }
 
-    /** @throws CodecException when the bytes are not an image of this version */
+    /** @throws CodecException when the bytes are not an image of a known version */
     static ClusterImage decode(byte[] bytes) {
         RecordReader in = RecordReader.ofSealed(bytes);
         int magic = in.getFixedInt();
         int version = in.getByte();
-        if (magic != MAGIC || version != VERSION) {
+        if (magic != MAGIC || (version != VERSION && version != VERSION_WITHOUT_ADDRESSES)) {
             throw new CodecException("not a metadata image, or one of version " + version);
         }
         try {
-            ClusterImage image = fields(in);
+            ClusterImage image = fields(in, version);
             in.expectEnd();
             return image;
         } catch (IllegalArgumentException e) {
@@ -75,7 +79,7 @@ final class ImageBytes {
         }
     }
 
-    private static ClusterImage fields(RecordReader in) {
+    private static ClusterImage fields(RecordReader in, int version) {
         ClusterEdit edit = new ClusterEdit();
         edit.index = in.getVar();
         edit.generation = in.getInt();
@@ -99,6 +103,9 @@ final class ImageBytes {
         for (int left = in.getCount(); left > 0; left--) {
             edit.tasks =
                     edit.tasks.plus(in.getText(), new TaskOwner(new NodeName(in.getText()), in.getVar(), in.getVar()));
+        }
+        for (int left = version == VERSION_WITHOUT_ADDRESSES ? 0 : in.getCount(); left > 0; left--) {
+            edit.put(MemberAddress.parse(in.getText()));
         }
         return edit.image();
     }

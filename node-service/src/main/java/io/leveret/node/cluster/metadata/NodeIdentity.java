@@ -52,6 +52,17 @@ public final class NodeIdentity {
         return new NodeIdentity(file, storeId, 0).raisedAbove(Math.max(0, seconds));
     }
 
+    /**
+     * Gives a data directory a new id, so that a cluster takes it for an empty disk. The boots count on.
+     *
+     * @throws IOException when the file cannot be written, or is damaged
+     */
+    public static void renew(Path folder, Randomness randomness, NodeClock clock) throws IOException {
+        NodeIdentity former = raise(folder, randomness, clock);
+        new NodeIdentity(former.file, new UUID(randomness.nextLong(), randomness.nextLong()), 0)
+                .raisedAbove(former.boot);
+    }
+
     private static NodeIdentity read(AtomicFile file, byte[] bytes) throws IOException {
         try {
             RecordReader in = RecordReader.ofSealed(bytes);

@@ -7,14 +7,17 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand.ForgetNode;
+import io.leveret.node.cluster.metadata.ClusterCommand.LeaveCluster;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeUp;
+import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
 import io.leveret.node.cluster.metadata.PlacementEdit.Cause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of commands about nodes. One such command changes all queues of the node at once. */
@@ -121,10 +124,48 @@ final class NodeRules {
             }
         }
         edit.nodes = edit.nodes.minus(node);
+        edit.addresses = edit.addresses.minus(node);
         edit.results = edit.results.minus(node);
         edit.nodesChanged.add(node);
         deleteLost(edit, lost);
         return Outcome.DELETED;
+    }
+
+    static Outcome leave(ClusterEdit edit, LeaveCluster command) {
+        if (edit.nodes.keySet().equals(Set.of(command.node()))) {
+            return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + command.node() + " is the last one");
+        }
+        List<QueueName> needing = needing(edit, command.node());
+        return needing.isEmpty()
+                ? forget(edit, new ForgetNode(command.node()))
+                : Outcome.refused(
+                        RefusalKind.PRECONDITION_FAILED, "queue " + needing.get(0) + " needs node " + command.node());
+    }
+
+    /** See {@link ClusterImage#queuesNeeding}. */
+    static List<QueueName> needing(ClusterEdit edit, NodeName node) {
+        List<QueueName> queues = new ArrayList<>();
+        for (QueuePlacement each : edit.placements.values()) {
+            Replica own = each.replica(node);
+            if (own == null || (each.replicas().size() == 1 && edit.mirroring(each.queue()) == null)) {
+                continue;
+            }
+            boolean isWholeElsewhere = each.replicas().stream()
+                    .anyMatch(other ->
+                            !other.equals(own) && other.isInSync() && other.isHolder() && edit.isLive(other.node()));
+            if (own.isAbandoned() || !each.isOpened() || !isWholeElsewhere) {
+                queues.add(each.queue());
+            }
+        }
+        return queues;
+    }
+
+    static Outcome putAddress(ClusterEdit edit, PutAddress command) {
+        if (edit.addresses.isEmpty()) {
+            command.founders().forEach(edit::put);
+        }
+        edit.put(command.own());
+        return Outcome.UPDATED;
     }
 
     static Outcome takeTask(ClusterEdit edit, TakeTask command) {

@@ -373,6 +373,11 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         }
     }
 
+    /** Makes calls to these nodes possible. */
+    void learn(Collection<RaftPeer> peers) {
+        rpc.addRaftPeers(peers);
+    }
+
     RaftPeer selfPeer() {
         return voters.stream()
                 .filter(each -> each.getId().equals(self))

@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private static final long IDLE_NANOS = Duration.ofMillis(100).toNanos();
-    /** How often a node without a Raft leader checks whether the others have continued without it. */
-    private static final long LOOK_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final long FORMING_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -63,13 +61,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final MajorityWatch majority;
     private volatile @Nullable Worker worker;
     private @Nullable CompletableFuture<@Nullable Void> catchingUp;
-    private @Nullable CompletableFuture<Boolean> strikingOut;
-    private final Queue<NodeName> forgotten = new ConcurrentLinkedQueue<>();
+    private final VoterRemoval removal;
     private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
     private final Queue<NodeName> ended = new ConcurrentLinkedQueue<>();
     private final EarlyElection election = new EarlyElection();
-    private long nextLook;
-    private long nextStrike;
     private volatile Supplier<? extends CompletionStage<?>> knownEverywhere =
             () -> CompletableFuture.completedFuture(Outcome.UPDATED);
     private volatile Consumer<AuthoredChange> ownChanges = change -> {};
@@ -94,9 +89,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.placing = new ChangeProposals(this, choice, this::propose);
         this.clock = clock;
         this.faults = faults;
+        this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
         Files.createDirectories(settings.folder());
         ForceBoot.finish(settings);
         int generation = GenerationFile.read(settings.folder());
+        MetadataFolder.checkOwner(settings, generation);
         DamagedMetadata.setAside(settings, generation, identity.boot());
         Boolean begun = GroupFormation.begun(settings, generation);
         this.raft =
@@ -105,8 +102,6 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
         this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
         this.majority = new MajorityWatch(settings.pauseAfter(), clock.nanoTime());
-        this.nextLook = clock.nanoTime();
-        this.nextStrike = nextLook;
     }
 
     /**
@@ -150,10 +145,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         }
         long now = clock.nanoTime();
         raft.mendAppends(now);
-        if (raft.leader() == null && now - nextLook >= 0) {
-            nextLook = now + LOOK_NANOS;
-            lookForNewerGeneration();
-        }
+        removal.step(raft, formation, image, now);
         for (NodeName each = ended.poll(); each != null; each = ended.poll()) {
             election.ended(each, now);
         }
@@ -161,35 +153,14 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             raft.standForElection();
         }
         watchMajority(now);
-        strikeOutForgotten(now);
         Long proposing = proposer.step(now);
         Long reading = reads.step(now);
         return proposing == null && reading == null ? IDLE_NANOS : Math.min(orIdle(proposing), orIdle(reading));
     }
 
-    /**
-     * Removes forgotten nodes from the voters, because they would still count for the majority. All nodes do this, so a
-     * change of the Raft leader does no harm.
-     */
-    private void strikeOutForgotten(long now) {
-        forgotten.removeIf(each -> cluster().node(each) != null
-                || raft.members().stream()
-                        .noneMatch(voter -> voter.getId().toString().equals(each.value())));
-        CompletableFuture<Boolean> asked = strikingOut;
-        NodeName next = forgotten.peek();
-        if (next != null && raft.isLeader() && (asked == null || asked.isDone()) && now - nextStrike >= 0) {
-            nextStrike = now + LOOK_NANOS;
-            strikingOut = raft.strikeOut(RaftPeerId.valueOf(next.value()));
-        }
-    }
-
-    private void lookForNewerGeneration() {
-        if (formation.isLeftBehind()) {
-            faults.fatal(
-                    "the cluster was forced to continue without this node; reset the data directory of this node to"
-                            + " join again",
-                    new IllegalStateException("metadata of an older generation"));
-        }
+    /** The way out of the Raft group. */
+    public VoterRemoval removal() {
+        return removal;
     }
 
     private static long orIdle(@Nullable Long nanos) {
@@ -309,9 +280,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
                 ownChanges.accept(new AuthoredChange(author, delta.definitions(), before, next.definitions()));
             }
             proposer.applied(op, outcome);
-            forgotten.addAll(delta.nodes().stream()
-                    .filter(each -> next.node(each) == null)
-                    .toList());
+            delta.nodes().stream().filter(each -> next.node(each) == null).forEach(removal::forgotten);
         }
 
         @Override
@@ -327,9 +296,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         @Override
         public void closedByItself() {
             if (!isClosing) {
-                faults.fatal(
-                        "Ratis ended this node's membership in the metadata group",
-                        new IllegalStateException("closed without a request"));
+                removal.excluded(
+                        "Ratis ended this node's membership in the metadata group. If the cluster has forgotten this"
+                                + " node, delete its data folder to start it as a new one");
             }
         }
     }
@@ -468,7 +437,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** The current voters. */
-    Set<NodeName> voters() {
+    public Set<NodeName> voters() {
         return raft.members().stream()
                 .map(each -> new NodeName(each.getId().toString()))
                 .collect(Collectors.toUnmodifiableSet());

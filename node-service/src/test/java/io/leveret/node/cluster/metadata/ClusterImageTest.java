@@ -4,6 +4,7 @@ import static io.leveret.node.cluster.metadata.Scenario.n;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
@@ -178,7 +179,10 @@ class ClusterImageTest {
                 new ClusterCommand.Rebuild(List.of(new ClusterCommand.Rebuild.Step(1, b, 2, 3))),
                 new ClusterCommand.TakeTask("kept", n("a"), 1),
                 new ClusterCommand.TakeTask("left", n("a"), 1),
-                new ClusterCommand.LeaveTask("left", n("a"), 1));
+                new ClusterCommand.LeaveTask("left", n("a"), 1),
+                new ClusterCommand.PutAddress(
+                        MemberAddress.parse("a=h:1:2:3:4"), MemberAddress.parseAll("a=g,b=[::1]")),
+                new ClusterCommand.LeaveCluster(n("z")));
     }
 
     @Test
@@ -207,12 +211,25 @@ class ClusterImageTest {
             image = image.apply(index, op, command).image();
         }
         lines.add(HexFormat.of().formatHex(ImageBytes.encode(image)));
-        try (InputStream golden = ClusterImageTest.class.getResourceAsStream("metadata-v3.hex")) {
-            assertThat(golden)
-                    .as("golden file; expected content:%n%s", String.join("\n", lines))
-                    .isNotNull();
-            assertThat(new String(golden.readAllBytes(), StandardCharsets.US_ASCII).lines())
-                    .containsExactlyElementsOf(lines);
+        assertThat(golden("metadata-v4.hex"))
+                .as("expected content:%n%s%n", String.join("\n", lines))
+                .isEqualTo(lines);
+    }
+
+    @Test
+    void anImageFromBeforeThereWereAddressesIsRead() throws IOException {
+        ClusterImage image = ImageBytes.decode(
+                HexFormat.of().parseHex(golden("metadata-v3.hex").get(0)));
+
+        assertThat(image.tasks()).containsOnlyKeys("kept");
+        assertThat(image.addresses()).isEmpty();
+    }
+
+    private static List<String> golden(String name) throws IOException {
+        try (InputStream in = ClusterImageTest.class.getResourceAsStream(name)) {
+            return new String(in.readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .toList();
         }
     }
 

@@ -5,6 +5,7 @@ import static io.leveret.node.cluster.metadata.Scenario.q;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.MemberAddress;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
@@ -310,6 +311,43 @@ class QueueRulesTest {
         s.apply(new ClusterCommand.ForgetNode(n("c")));
         assertThat(s.image.placement(q("only"))).isNull();
         assertThat(s.shape("q")).isEqualTo("b | ab | b | b | a");
+    }
+
+    @Test
+    void ofTwoNodesThatLeaveAtOnceTheOneWithTheLastWholeCopyStays() {
+        s.shrink("q", "c");
+        assertThat(s.image.queuesNeeding(n("a"))).isEmpty();
+        assertThat(s.image.queuesNeeding(n("b"))).isEmpty();
+
+        s.leave("b", 1);
+        assertThat(s.apply(new ClusterCommand.LeaveCluster(n("b")))).isEqualTo(Outcome.DELETED);
+        assertThat(s.image.queuesNeeding(n("a"))).containsExactly(q("q"));
+        s.leave("a", 1);
+        assertThat(s.apply(new ClusterCommand.LeaveCluster(n("a"))).isRefused()).isTrue();
+    }
+
+    @Test
+    void aNodeWithMessagesThatTheLeaderMayLackLeavesAfterTheyAreMerged() {
+        s.shrink("q", "b");
+        s.shrink("q", "c");
+        s.down("a", 1);
+        s.open("q");
+        s.up("a", 2);
+        assertThat(s.image.queuesNeeding(n("a"))).containsExactly(q("q"));
+
+        s.merged("q", "a");
+        assertThat(s.image.queuesNeeding(n("a"))).isEmpty();
+    }
+
+    @Test
+    void anOldListDoesNotBringBackTheAddressOfAForgottenNode() {
+        List<MemberAddress> founders = MemberAddress.parseAll("a=h1,b=h2,c=h3");
+        s.apply(new ClusterCommand.PutAddress(founders.get(0), founders));
+        s.down("c", 1);
+        s.apply(new ClusterCommand.ForgetNode(n("c")));
+        s.apply(new ClusterCommand.PutAddress(founders.get(1), founders));
+
+        assertThat(s.image.addresses()).containsOnlyKeys(n("a"), n("b"));
     }
 
     @Test

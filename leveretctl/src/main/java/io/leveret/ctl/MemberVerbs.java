@@ -1,0 +1,97 @@
+package io.leveret.ctl;
+
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Commands with which a stopped node enters or leaves a cluster: see docs/clustering.md. */
+final class MemberVerbs {
+    private static final String GROUP = "Cluster";
+    private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
+
+    private MemberVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "join_cluster",
+                        GROUP,
+                        "Resets the node, so that its next start joins the cluster of another node",
+                        "[--disc|--ram] <existing_cluster_member>",
+                        List.of("--disc", "--ram"),
+                        1,
+                        1,
+                        MemberVerbs::join),
+                Verb.plain(
+                        "reset",
+                        GROUP,
+                        "Leaves the cluster when other nodes have the mirrored messages, and deletes the node's data",
+                        call -> reset(call, "reset", "Resetting")),
+                Verb.plain(
+                        "force_reset",
+                        GROUP,
+                        "Deletes the node's data without a word to its cluster",
+                        call -> reset(call, "force_reset", "Forcefully resetting")),
+                new Verb(
+                        "change_cluster_node_type",
+                        GROUP,
+                        "Has no effect, because every node keeps its data on disk",
+                        "<disc | ram>",
+                        List.of(),
+                        1,
+                        1,
+                        MemberVerbs::changeType));
+    }
+
+    /** Fails in the words of RabbitMQ while the broker runs. */
+    static void requireStopped(Call call) {
+        if (!call.client().get("/node/process").path("state").asString("").equals("stopped")) {
+            throw new UsageFailure("Error: this command requires the 'rabbit' app to be stopped on the target node. "
+                    + "Stop it with '%s stop_app'.");
+        }
+    }
+
+    private static void join(Call call) {
+        requireStopped(call);
+        NodeAddress other = call.addressOf(call.argument(0));
+        call.say("Clustering node " + call.node() + " with " + other.node());
+        if (other.node().equals(call.node())) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "Error: cannot cluster node with itself: " + call.node());
+        }
+        if (call.has("ram")) {
+            call.print(NO_RAM);
+        }
+        if (change(call, "join_cluster", Map.of("control", other.host() + ":" + other.port()))
+                .has("already_member")) {
+            call.print("The node is already a member of this cluster");
+        }
+    }
+
+    private static void reset(Call call, String action, String doing) {
+        requireStopped(call);
+        call.say(doing + " node " + call.node() + " ...");
+        change(call, action, Map.of());
+    }
+
+    private static JsonNode change(Call call, String action, Map<String, String> body) {
+        // The node has a time limit of its own, after which it says what was in the way.
+        ControlClient client =
+                call.has("timeout") ? call.client() : call.client().withoutTimeout();
+        JsonNode answer = ControlClient.accepted(client.ask("POST", "/node/process/" + action, body))
+                .body();
+        answer.path("deleted_queues")
+                .forEach(queue ->
+                        call.print("Deleted queue '" + queue.path("name").asString("") + "' in vhost '"
+                                + queue.path("vhost").asString("") + "', which had no mirror"));
+        return answer;
+    }
+
+    private static void changeType(Call call) {
+        String type = call.argument(0);
+        if (!List.of("disc", "disk", "ram").contains(type)) {
+            throw UsageFailure.badArgument("The node type must be either disc or ram.");
+        }
+        requireStopped(call);
+        call.print(type.equals("ram") ? NO_RAM : "Node type is already disc");
+    }
+}

@@ -1,0 +1,235 @@
+package io.leveret.node;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.node.cluster.discovery.ClusterSearch;
+import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.discovery.RosterFile;
+import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.control.Greetings;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the cluster of a node before its broker starts, and stores it as the roster. {@link ClusterSearch} decides; this
+ * class asks the other nodes and the DNS. One thread, which it blocks, but any may call {@link #greeting}.
+ */
+final class ClusterEntry {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
+    private static final long ROUND_MILLIS = 200;
+    private static final int ID_BYTES = 16;
+
+    private final NodeConfig config;
+    private final RosterFile file;
+    private final NodeClock clock;
+    private final Randomness randomness;
+    private final BooleanSupplier isStopAsked;
+    private volatile @Nullable ClusterSearch search;
+    private @Nullable Greetings greetings;
+    private String lastLogged = "";
+
+    /** @param isStopAsked ends all waiting */
+    ClusterEntry(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopAsked) {
+        this.config = config;
+        this.file = new RosterFile(config.data());
+        this.clock = clock;
+        this.randomness = randomness;
+        this.isStopAsked = isStopAsked;
+    }
+
+    /** The cluster that the data folder belongs to; empty for a new node. */
+    Optional<Roster> stored() throws IOException {
+        Optional<Roster> roster = file.read();
+        return roster.isEmpty() && hasLog() ? Optional.of(new Roster(Roster.NO_ID, config.members())) : roster;
+    }
+
+    /** Whether this node has ever taken part in its cluster. */
+    boolean hasLog() throws IOException {
+        return MetadataFolder.hasLog(MetadataFolder.in(config.data()));
+    }
+
+    /** See {@link io.leveret.node.control.MemberControl#greeting}. */
+    Greeting greeting() throws IOException {
+        ClusterSearch running = search;
+        if (running != null) {
+            return running.greeting();
+        }
+        Roster roster =
+                stored().orElseThrow(() -> new IllegalStateException(config.nodeName() + " belongs to no cluster"));
+        return new Greeting(config.nodeName(), roster.clusterId(), roster.members());
+    }
+
+    /** Returns when the node belongs to a cluster. That may take until other nodes have started. */
+    void find() throws IOException {
+        if (stored().isPresent()) {
+            return;
+        }
+        String contact = config.discovery().contact();
+        try {
+            Roster found = contact == null ? search() : clusterOf(contact, Duration.ofNanos(Long.MAX_VALUE));
+            enter(found, contact != null || !found.has(config.nodeName()));
+        } finally {
+            search = null;
+        }
+    }
+
+    /** @param isJoining false: the node may be one of those that begin the log of a new cluster */
+    void enter(Roster cluster, boolean isJoining) throws IOException {
+        if (isJoining) {
+            MetadataFolder.prepareToJoin(MetadataFolder.in(config.data()));
+        }
+        file.write(cluster.with(config.self()));
+        LOG.info(
+                "{} enters the cluster of {}",
+                config.nodeName(),
+                cluster.members().stream().map(MemberAddress::name).toList());
+    }
+
+    private Roster search() {
+        byte[] id = new byte[ID_BYTES];
+        randomness.fill(id);
+        ClusterSearch running = new ClusterSearch(
+                config.nodeName(),
+                config.members(),
+                config.discovery().foundersMin(),
+                HexFormat.of().formatHex(id));
+        search = running;
+        while (true) {
+            List<String> problems = new ArrayList<>();
+            Set<String> addresses = new TreeSet<>(lookUp(problems));
+            running.greeting().members().forEach(each -> addresses.add(each.control()));
+            addresses.remove(config.self().control());
+            List<Greeting> answers = ask(addresses, problems);
+            // A silent address may be that of a cluster which exists, so nothing is founded beside it.
+            if (problems.isEmpty() || answers.stream().anyMatch(each -> each.clusterId() != null)) {
+                Optional<Roster> found = running.round(answers);
+                if (found.isPresent()) {
+                    return found.get();
+                }
+                problems.add(running.obstacle());
+            }
+            pause(problems);
+        }
+    }
+
+    /**
+     * The cluster of another node. Waits for it, because scripts start all nodes at once.
+     *
+     * @param control as host:port
+     * @throws IllegalStateException when the node names none in time, or could not reach this node
+     */
+    Roster clusterOf(String control, Duration within) {
+        long start = clock.nanoTime();
+        while (true) {
+            List<String> problems = new ArrayList<>();
+            for (Greeting answer : ask(Set.of(control), problems)) {
+                Optional<Roster> cluster = answer.cluster();
+                if (cluster.isPresent()) {
+                    checkPartner(answer);
+                    return cluster.get();
+                }
+                problems.add(answer.node() + " is still looking for a cluster");
+            }
+            if (clock.nanoTime() - start >= within.toNanos()) {
+                throw new IllegalStateException(
+                        problems.get(0) + ". That node must run, and listen on an address that this"
+                                + " one reaches: see docs/clustering.md");
+            }
+            pause(problems);
+        }
+    }
+
+    private void checkPartner(Greeting other) {
+        if (other.node().equals(config.nodeName())) {
+            throw new IllegalStateException("cannot cluster node with itself: " + other.node());
+        }
+        if (isLoopback(config.clusterInterface())
+                && other.members().stream().noneMatch(each -> isLoopback(each.host()))) {
+            throw new IllegalStateException(other.node() + " could not reach this node, which listens on "
+                    + config.clusterInterface() + ". Give it another address: see docs/clustering.md");
+        }
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** The control addresses behind the name in the DNS. All these nodes have the same ports. */
+    private List<String> lookUp(List<String> problems) {
+        String name = config.discovery().dnsName();
+        if (name == null) {
+            return List.of();
+        }
+        boolean isVersion6 = config.clusterInterface().contains(":");
+        try {
+            return Stream.of(InetAddress.getAllByName(name))
+                    .map(InetAddress::getHostAddress)
+                    .filter(each -> each.contains(":") == isVersion6)
+                    .map(each -> (isVersion6 ? "[" + each + "]" : each) + ":"
+                            + config.self().controlPort())
+                    .toList();
+        } catch (UnknownHostException e) {
+            problems.add("the name " + name + " has no address");
+            return List.of();
+        }
+    }
+
+    private List<Greeting> ask(Set<String> addresses, List<String> problems) {
+        List<Greeting> answers = new ArrayList<>();
+        for (CompletableFuture<Greeting> each :
+                addresses.stream().map(this::ask).toList()) {
+            try {
+                answers.add(each.join());
+            } catch (CompletionException e) {
+                problems.add(String.valueOf(
+                        Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+            }
+        }
+        return answers;
+    }
+
+    /** Most starts ask nobody, and need no HTTP client. */
+    private CompletableFuture<Greeting> ask(String control) {
+        if (greetings == null) {
+            greetings = new Greetings(config.secret(), clock, randomness);
+        }
+        return greetings.ask(control);
+    }
+
+    private void pause(List<String> problems) {
+        String line = String.join("; ", problems);
+        if (!line.equals(lastLogged)) {
+            lastLogged = line;
+            LOG.info("waiting for other nodes: {}", line);
+        }
+        if (isStopAsked.getAsBoolean()) {
+            throw new IllegalStateException("the broker was stopped while it looked for its cluster");
+        }
+        new CompletableFuture<>()
+                .completeOnTimeout(true, ROUND_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+}

@@ -1,0 +1,152 @@
+package io.leveret.node;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Takes a node out of its cluster without the loss of a mirrored message. The node takes part in the cluster once more,
+ * but serves no clients:
+ *
+ * <pre>
+ * start -> wait until other nodes have its queues in sync -> hand over its leaders -> LeaveCluster -> give up its vote
+ * </pre>
+ *
+ * <p>Several nodes may leave at once, because each votes until its last step, and the metadata checks the queues again
+ * when it applies LeaveCluster. One thread, which it blocks.
+ */
+final class Departure {
+    private static final long LOOK_MILLIS = 200;
+    private static final Duration MOVE_WITHIN = Duration.ofSeconds(15);
+    private static final int NAMED_MAX = 5;
+
+    private final RatisMetadataStore store;
+    private final LocalReplicas replicas;
+    private final NodeName self;
+    private final CompletableFuture<Object> ended;
+    private String obstacle = "it cannot reach a majority of the nodes. Start them";
+    private List<QueueName> unmirrored = List.of();
+
+    /** Starts the parts of a broker that other nodes see. */
+    @FunctionalInterface
+    interface Start {
+        void run() throws IOException, InterruptedException, ExecutionException;
+    }
+
+    /** @param ended ends all waiting when it fails, also that of the start */
+    Departure(RatisMetadataStore store, LocalReplicas replicas, CompletableFuture<Object> ended) {
+        this.store = store;
+        this.replicas = replicas;
+        this.self = store.localNode();
+        this.ended = ended;
+    }
+
+    /**
+     * Returns when no other node counts on this one.
+     *
+     * @return the queues that the cluster has lost, because they were not mirrored
+     * @throws IllegalStateException says what was in the way when the time was over
+     */
+    List<QueueName> run(Start start, Duration within) throws IOException, InterruptedException {
+        CompletableFuture<?> removed = store.removal().expect().toCompletableFuture();
+        removed.thenRun(() -> ended.completeExceptionally(new IllegalStateException("this node has left")));
+        ended.orTimeout(within.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            start.run();
+            leave();
+        } catch (ExecutionException e) {
+            if (!removed.isDone()) {
+                String why = ended.isDone() ? obstacle : e.getMessage();
+                throw new IllegalStateException(
+                        "node " + self + " cannot leave its cluster, and keeps its data: " + why
+                                + ", and try again. 'force_reset' deletes the data, whatever is lost by that",
+                        e);
+            }
+        }
+        return unmirrored;
+    }
+
+    private void leave() throws InterruptedException, ExecutionException {
+        while (!isLast() && !(areQueuesSafe() && doesMajorityRemain())) {
+            pause();
+        }
+        await(replicas.stop(MOVE_WITHIN.toNanos()));
+        while (!isLast() && store.cluster().node(self) != null) {
+            if (areQueuesSafe()) {
+                proposeToLeave();
+            }
+            pause();
+        }
+        obstacle = "the nodes that remain have not agreed yet. See that they run";
+        if (store.cluster().node(self) == null) {
+            store.removal().resign();
+        }
+        while (!isLast()) {
+            pause();
+        }
+    }
+
+    private boolean isLast() {
+        return store.voters().equals(Set.of(self));
+    }
+
+    /** Also begins to synchronise the queues that are not, because their policy may leave that to an operator. */
+    private boolean areQueuesSafe() {
+        List<QueueName> needing = store.cluster().queuesNeeding(self);
+        if (!needing.isEmpty()) {
+            needing.forEach(replicas::synchronise);
+            obstacle = "no other running node has all messages of "
+                    + needing.stream().limit(NAMED_MAX).toList()
+                    + (needing.size() > NAMED_MAX ? " and " + (needing.size() - NAMED_MAX) + " more" : "")
+                    + ". Start the nodes of the mirrors, or let the policy name another node";
+        }
+        return needing.isEmpty();
+    }
+
+    private boolean doesMajorityRemain() {
+        List<NodeName> others = store.voters().stream()
+                .filter(each -> !each.equals(self))
+                .sorted()
+                .toList();
+        List<NodeName> down =
+                others.stream().filter(each -> !store.cluster().isLive(each)).toList();
+        boolean isEnough = 2 * down.size() < others.size();
+        obstacle = isEnough
+                ? "the other nodes have not agreed yet. See that they run"
+                : "the other nodes would have no majority. Start or forget " + down;
+        return isEnough;
+    }
+
+    /** A proposal may be refused, or get no answer. The image shows what has become of it. */
+    private void proposeToLeave() throws InterruptedException, ExecutionException {
+        ClusterImage image = store.cluster();
+        unmirrored = image.placements().values().stream()
+                .filter(each -> each.nodes().equals(List.of(self)))
+                .map(QueuePlacement::queue)
+                .toList();
+        ClusterCommand next = image.isLive(self)
+                ? new ClusterCommand.NodeLeaving(self, store.boot())
+                : new ClusterCommand.LeaveCluster(self);
+        await(store.propose(next).handle((outcome, failure) -> true));
+    }
+
+    private void pause() throws InterruptedException, ExecutionException {
+        await(new CompletableFuture<>().completeOnTimeout(true, LOOK_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    private void await(CompletionStage<?> stage) throws InterruptedException, ExecutionException {
+        CompletableFuture.anyOf(ended, stage.toCompletableFuture()).get();
+    }
+}

@@ -1,0 +1,5 @@
+/** Which cluster a node belongs to, and how a new node finds one: see docs/clustering.md. */
+@NullMarked
+package io.leveret.node.cluster.discovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.leveret.node.cluster.metadata;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** The folder of a metadata store that is closed. */
+public final class MetadataFolder {
+    private MetadataFolder() {}
+
+    /** The folder in the data folder of a node. */
+    public static Path in(Path data) {
+        return data.resolve("metadata");
+    }
+
+    /** Whether the node has begun a Raft log, in any cluster. */
+    public static boolean hasLog(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.anyMatch(each -> Files.isDirectory(each.resolve("current")));
+        }
+    }
+
+    /** Makes the next start of a store without data wait for a cluster that exists, and never form one. */
+    public static void prepareToJoin(Path folder) throws IOException {
+        Files.createDirectories(folder);
+        GroupFormation.joining(folder);
+    }
+
+    /**
+     * Refuses the log of another Raft group. The node would begin an empty log beside it, and then drop the messages of
+     * all queues, because that log names none.
+     */
+    static void checkOwner(MetadataSettings settings, int generation) throws IOException {
+        if (hasLog(settings.folder()) && !Files.isDirectory(GroupFormation.groupFolder(settings, generation))) {
+            throw new IOException(
+                    "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
+                            + " node with the secret or cookie that it had before, or with an empty data folder");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.leveret.node.control;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.model.control.ControlSignature;
+import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Asks other nodes which cluster they belong to. Any thread. */
+public final class Greetings {
+    static final String PATH = "node/process/cluster";
+    /** A node that is frozen must not hold up the answers of the others for long. */
+    private static final long ANSWER_SECONDS = 5;
+
+    private final PeerControl peers;
+
+    /** @param secret signs the questions */
+    public Greetings(String secret, NodeClock clock, Randomness randomness) {
+        peers = new PeerControl(new ControlSignature(secret), clock, randomness);
+    }
+
+    /** A greeting as JSON. */
+    record Body(String node, @Nullable String cluster, List<String> members) {
+        static Body of(Greeting greeting) {
+            return new Body(
+                    greeting.node().value(),
+                    greeting.clusterId(),
+                    greeting.members().stream().map(MemberAddress::toString).toList());
+        }
+    }
+
+    /**
+     * Asks one node. The stage completes within some seconds. The cause of its failure is an {@link IllegalStateException}
+     * whose message is for operators.
+     *
+     * @param control as host:port
+     */
+    public CompletableFuture<Greeting> ask(String control) {
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> peers.ask(address, "GET", "/" + PATH, new byte[0]))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        boolean isMalformed = failure.getCause() instanceof IllegalArgumentException;
+                        throw new IllegalStateException(
+                                control + (isMalformed ? " is not a valid host with a port" : " does not answer"),
+                                failure);
+                    }
+                    return read(control, answer);
+                });
+    }
+
+    private static Greeting read(String control, PeerControl.PeerAnswer answer) {
+        if (answer.status() == HttpServletResponse.SC_UNAUTHORIZED) {
+            throw new IllegalStateException(
+                    control + " refuses this node: its cluster secret is different, or its clock");
+        }
+        JsonNode json = Json.parse(answer.body());
+        if (answer.status() != HttpServletResponse.SC_OK) {
+            throw new IllegalStateException(
+                    control + " says: " + json.path("reason").asString("nothing"));
+        }
+        Body body = Json.convert(json, Body.class);
+        return new Greeting(
+                new NodeName(body.node()),
+                body.cluster(),
+                body.members().stream().map(MemberAddress::parse).toList());
+    }
+}

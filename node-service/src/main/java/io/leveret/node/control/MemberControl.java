@@ -1,0 +1,34 @@
+package io.leveret.node.control;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.discovery.Greeting;
+import java.util.List;
+import java.util.Optional;
+
+/** How the process of a node enters and leaves a cluster. Any thread. The methods block. */
+public interface MemberControl {
+    /**
+     * What this node answers to one that looks for a cluster.
+     *
+     * @throws IllegalStateException when it neither belongs to a cluster nor looks for one
+     */
+    Greeting greeting();
+
+    /**
+     * Takes this node out of its cluster, and deletes its data.
+     *
+     * @param isForced true: without a word to the cluster, and whatever is lost by that
+     * @return the queues that the remaining cluster has lost, because they were not mirrored
+     * @throws IllegalStateException when the broker is not stopped, or the node cannot leave; it keeps its data then
+     */
+    List<QueueName> reset(boolean isForced);
+
+    /**
+     * Resets this node, so that its next start joins the cluster of another one.
+     *
+     * @param control the control address of that node, as host:port
+     * @return as {@link #reset}; empty when this node is a member already, and nothing has changed
+     * @throws IllegalStateException as {@link #reset}, or when the other node does not answer
+     */
+    Optional<List<QueueName>> join(String control);
+}

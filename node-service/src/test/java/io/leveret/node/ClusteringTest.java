@@ -1,0 +1,250 @@
+package io.leveret.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.control.ControlApi;
+import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.runtime.SystemClock;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.catalina.startup.Tomcat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole nodes with their control APIs, in this process. */
+@Timeout(300)
+class ClusteringTest {
+    private static final int MESSAGES = 200;
+
+    @TempDir
+    Path folder;
+
+    private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final Iterator<Integer> ports = FreePorts.choose(15).iterator();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    private final class Node {
+        final Map<String, String> environment = new HashMap<>();
+        final MemberAddress address;
+        final int amqpPort = ports.next();
+        final NodeProcess process;
+        final Tomcat tomcat = new Tomcat();
+
+        Node(String name, Map<String, String> further, Node... listed) throws Exception {
+            address = new MemberAddress(
+                    new NodeName(name), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
+            environment.putAll(further);
+            environment.put("LEVERET_SECRET", ControlFixture.SECRET);
+            environment.put("LEVERET_NODE_NAME", name);
+            environment.put(
+                    "LEVERET_INITIAL_MEMBERS",
+                    address + Stream.of(listed).map(each -> "," + each.address).collect(Collectors.joining()));
+            environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
+            environment.put("LEVERET_DATA", folder.resolve(name).toString());
+            process = newProcess();
+            tomcat.setBaseDir(folder.resolve("tomcat").toString());
+            tomcat.setPort(address.controlPort());
+            tomcat.getConnector();
+            var context = tomcat.addContext("", null);
+            Tomcat.addServlet(
+                    context,
+                    "control",
+                    ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()));
+            context.addServletMappingDecoded(ControlApi.PATH, "control");
+            tomcat.start();
+            nodes.add(this);
+        }
+
+        NodeProcess newProcess() {
+            return new NodeProcess(
+                    NodeConfig.fromEnvironment(environment),
+                    (what, cause) -> fatal.add(what + ": " + cause),
+                    "1",
+                    null,
+                    isReady -> {});
+        }
+
+        RatisMetadataStore store() {
+            return (RatisMetadataStore) process.scope().store();
+        }
+
+        void awaitMembers(String... names) {
+            await().untilAsserted(() -> {
+                assertThat(store().voters()).map(NodeName::value).containsExactlyInAnyOrder(names);
+                assertThat(store().cluster().nodes().keySet())
+                        .map(NodeName::value)
+                        .containsExactly(names);
+                assertThat(process.greeting().members())
+                        .map(each -> each.name().value())
+                        .containsExactly(names);
+            });
+        }
+
+        Connection connect() throws Exception {
+            ConnectionFactory factory = new ConnectionFactory();
+            factory.setPort(amqpPort);
+            return factory.newConnection();
+        }
+
+        void fill(String queue) throws Exception {
+            try (Connection connection = connect()) {
+                Channel channel = connection.createChannel();
+                channel.queueDeclare(queue, true, false, false, null);
+                channel.confirmSelect();
+                for (int i = 0; i < MESSAGES; i++) {
+                    channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[] {(byte) i});
+                }
+                channel.waitForConfirmsOrDie();
+            }
+        }
+
+        void expectAll(String queue) throws Exception {
+            try (Connection connection = connect()) {
+                Channel channel = connection.createChannel();
+                for (int i = 0; i < MESSAGES; i++) {
+                    assertThat(channel.basicGet(queue, false).getBody()).containsExactly((byte) i);
+                }
+            }
+        }
+    }
+
+    @AfterEach
+    void stopAll() throws Exception {
+        for (Node each : nodes) {
+            each.tomcat.stop();
+            each.tomcat.destroy();
+        }
+        atOnce(NodeProcess::stopBroker, nodes.toArray(Node[]::new));
+        threads.shutdownNow();
+        assertThat(fatal).isEmpty();
+    }
+
+    private void atOnce(Consumer<NodeProcess> action, Node... all) throws Exception {
+        List<Callable<Object>> calls = Stream.of(all)
+                .map(each -> Executors.callable(() -> action.accept(each.process)))
+                .toList();
+        for (Future<Object> each : threads.invokeAll(calls)) {
+            each.get();
+        }
+    }
+
+    @Test
+    void twoOfThreeNodesLeaveAtOnceAndJoinAgainWithoutTheLossOfAMirroredMessage() throws Exception {
+        Node a = new Node("a", Map.of());
+        Node c = new Node("c", Map.of(), a);
+        Node b = new Node("b", Map.of("LEVERET_JOIN", a.address.control()));
+        atOnce(NodeProcess::startBroker, a, b, c);
+        a.awaitMembers("a", "b", "c");
+        b.fill("ha.orders");
+        c.fill("lonely");
+        // The mirrors come after the messages, and the policy does not synchronise them.
+        a.store()
+                .submit(new DefinitionChange.PutPolicy(new PolicyDefinition(
+                        new VhostName("/"), "ha", "^ha", ApplyTo.QUEUES, 0, Map.of("ha-mode", "all"))))
+                .toCompletableFuture()
+                .get();
+        assertThatThrownBy(() -> b.process.reset(false)).hasMessageContaining("must be stopped");
+
+        Queue<QueueName> lost = new ConcurrentLinkedQueue<>();
+        atOnce(
+                each -> {
+                    each.stopBroker();
+                    lost.addAll(each.reset(false));
+                },
+                b,
+                c);
+        a.awaitMembers("a");
+        assertThat(lost).containsExactly(QueueName.of("/", "lonely"));
+
+        atOnce(
+                each -> {
+                    assertThat(each.join(a.address.control())).isPresent();
+                    each.startBroker();
+                },
+                b,
+                c);
+        b.awaitMembers("a", "b", "c");
+
+        // The founder is not needed any more, either.
+        a.process.stopBroker();
+        assertThat(a.process.join(b.address.control())).as("a member already").isEmpty();
+        a.process.reset(false);
+        c.awaitMembers("b", "c");
+        c.expectAll("ha.orders");
+    }
+
+    @Test
+    void aNodeThatStartsAloneAfterAForcedResetIsNotMixedUpWithItsFormerCluster() throws Exception {
+        Node a = new Node("a", Map.of());
+        Node b = new Node("b", Map.of(), a);
+        Node c = new Node("c", Map.of(), a);
+        atOnce(NodeProcess::startBroker, a, b, c);
+        a.process.stopBroker();
+        a.process.reset(true);
+
+        a.process.startBroker();
+        a.fill("own");
+        b.fill("theirs");
+        a.awaitMembers("a");
+        assertThat(a.store().cluster().placements()).containsOnlyKeys(QueueName.of("/", "own"));
+
+        a.process.stopBroker();
+        a.process.join(c.address.control());
+        a.process.startBroker();
+        a.expectAll("theirs");
+
+        // A node that was forgotten can be reset, although no majority talks to it.
+        c.process.stopBroker();
+        await().until(() -> !b.store().cluster().isLive(c.address.name()));
+        b.store().propose(new ClusterCommand.ForgetNode(c.address.name()));
+        b.awaitMembers("a", "b");
+        assertThat(c.process.reset(false)).isEmpty();
+    }
+
+    @Test
+    void aNodeWithAnotherSecretOrNameLeavesTheDataAlone() throws Exception {
+        Node a = new Node("a", Map.of("LEVERET_DISCOVERY_DNS", "localhost", "LEVERET_EXPECTED_NODES", "1"));
+        a.process.startBroker();
+        a.fill("orders");
+        a.process.stopBroker();
+
+        a.environment.put("LEVERET_SECRET", "another secret of enough letters");
+        assertThatThrownBy(a.newProcess()::startBroker).hasMessageContaining("another secret");
+        a.environment.putAll(Map.of("LEVERET_NODE_NAME", "z", "LEVERET_INITIAL_MEMBERS", "z=127.0.0.1"));
+        assertThatThrownBy(a.newProcess()::startBroker).hasMessageContaining("its former name");
+
+        a.process.startBroker();
+        a.expectAll("orders");
+    }
+}

@@ -1,0 +1,68 @@
+package io.leveret.node.cluster.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClusterSearchTest {
+    private static final int NODES = 5;
+    private static final int FOUNDERS = 3;
+
+    private static ClusterSearch search(int node) {
+        MemberAddress self = MemberAddress.parse(node + "=host");
+        return new ClusterSearch(self.name(), List.of(self), FOUNDERS, "of " + node);
+    }
+
+    /** Each node hears any of the others, and their answers may be old. */
+    @Test
+    void nodesThatSeeDifferentOthersFoundExactlyOneCluster() {
+        for (int seed = 0; seed < 1_000; seed++) {
+            Random random = new Random(seed);
+            List<ClusterSearch> searches = IntStream.range(0, NODES)
+                    .mapToObj(ClusterSearchTest::search)
+                    .toList();
+            List<List<Greeting>> said = new ArrayList<>();
+            searches.forEach(each -> said.add(new ArrayList<>(List.of(each.greeting()))));
+            Map<Integer, String> clusters = new HashMap<>();
+            for (int step = 0; step < 10_000 && clusters.size() < NODES; step++) {
+                int node = random.nextInt(NODES);
+                if (clusters.containsKey(node)) {
+                    continue;
+                }
+                List<Greeting> answers = said.stream()
+                        .filter(each -> random.nextBoolean())
+                        .map(each -> each.get(Math.max(0, each.size() - 1 - random.nextInt(2))))
+                        .toList();
+                Optional<Roster> found = searches.get(node).round(answers);
+                Greeting own = searches.get(node).greeting();
+                found.ifPresent(each -> clusters.put(node, each.clusterId()));
+                said.get(node)
+                        .add(found.map(each -> new Greeting(own.node(), each.clusterId(), each.members()))
+                                .orElse(own));
+            }
+            assertThat(clusters).as("seed %d", seed).hasSize(NODES);
+            assertThat(Set.copyOf(clusters.values())).as("seed %d", seed).hasSize(1);
+        }
+    }
+
+    @Test
+    void aNodeDoesNotChooseBetweenTwoClusters() {
+        ClusterSearch search = search(0);
+
+        assertThat(search.round(List.of(
+                        new Greeting(new NodeName("1"), "one", List.of()),
+                        new Greeting(new NodeName("2"), "other", List.of()))))
+                .isEmpty();
+        assertThat(search.obstacle()).contains("[1, 2] belong to different clusters");
+    }
+}

@@ -1,0 +1,72 @@
+package io.leveret.model;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A node, and where the other nodes, the admin and the command line reach it.
+ *
+ * @param host a name or an address on the cluster's interface; an IPv6 address is in brackets
+ */
+public record MemberAddress(
+        NodeName name, String host, int linkPort, int hazelcastPort, int raftPort, int controlPort) {
+    /** The usual port of the control API. */
+    public static final int CONTROL_PORT = 15_681;
+
+    private static final int LINK_PORT = 25_672;
+    private static final int HAZELCAST_PORT = 5_701;
+    private static final int RAFT_PORT = 25_681;
+    private static final int PORT_MAX = 65_535;
+    private static final int PARTS = 5;
+    /** A colon that is not part of an IPv6 address in brackets. */
+    private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
+
+    /**
+     * Parses {@code name=host}, which has the usual ports, or {@code name=host:link:hazelcast:raft:control}.
+     *
+     * @throws IllegalArgumentException when the text has another form
+     */
+    public static MemberAddress parse(String text) {
+        int equals = text.indexOf('=');
+        String[] parts = COLON.split(text.substring(equals + 1).strip(), -1);
+        if (equals < 1 || parts[0].isEmpty() || (parts.length != 1 && parts.length != PARTS)) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not name=host or name=host:link:hazelcast:raft:control");
+        }
+        NodeName name = new NodeName(text.substring(0, equals).strip());
+        return parts.length == 1
+                ? new MemberAddress(name, parts[0], LINK_PORT, HAZELCAST_PORT, RAFT_PORT, CONTROL_PORT)
+                : new MemberAddress(name, parts[0], port(parts[1]), port(parts[2]), port(parts[3]), port(parts[4]));
+    }
+
+    /**
+     * Parses a list with commas; a blank one is empty.
+     *
+     * @throws IllegalArgumentException when an entry is wrong
+     */
+    public static List<MemberAddress> parseAll(String list) {
+        return list.isBlank()
+                ? List.of()
+                : Stream.of(list.split(",")).map(each -> parse(each.strip())).toList();
+    }
+
+    private static int port(String digits) {
+        int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
+        if (port < 1 || port > PORT_MAX) {
+            throw new IllegalArgumentException("'" + digits + "' is not a port from 1 to " + PORT_MAX);
+        }
+        return port;
+    }
+
+    /** The address of the control API, as {@code host:port}. */
+    public String control() {
+        return host + ":" + controlPort;
+    }
+
+    /** The form that {@link #parse} reads. */
+    @Override
+    public String toString() {
+        return name + "=" + host + ":" + linkPort + ":" + hazelcastPort + ":" + raftPort + ":" + controlPort;
+    }
+}
