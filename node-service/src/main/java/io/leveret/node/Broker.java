@@ -328,7 +328,8 @@ final class Broker {
                         each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
     }
 
-    private void startReplicas(SeenProcesses seen) throws InterruptedException, ExecutionException {
+    private void startReplicas(SeenProcesses seen) throws IOException, InterruptedException, ExecutionException {
+        replicas.deliveredAtStop().takeFrom(data.path());
         await(replicas.start());
         PlacementController placement = open(new PlacementController(
                 store,
@@ -393,12 +394,14 @@ final class Broker {
         connections().refuseForGood(STOPPING);
         // A client that does not answer must not delay the handover of leaders.
         waitFor(connections().closeAll(STOPPING), CLIENTS_GONE_WITHIN, "some clients did not disconnect");
+        waitFor(replicas.endDeliveries(), CLIENTS_GONE_WITHIN, "some queues did not end their deliveries");
         if (store.hasMajority()) {
             waitFor(
                     replicas.stop(MOVE_WITHIN.toNanos()),
                     MOVE_WITHIN.multipliedBy(2),
                     "some leaders were not handed over");
         }
+        replicas.deliveredAtStop().storeIn(data.path());
         closeOpened();
     }
 

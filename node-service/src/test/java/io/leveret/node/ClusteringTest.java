@@ -233,6 +233,27 @@ class ClusteringTest {
     }
 
     @Test
+    void afterAPlannedStopOnlyMessagesThatWereDeliveredAreMarked() throws Exception {
+        Node a = new Node("a", Map.of());
+        a.process.startBroker();
+        a.fill("orders");
+        for (int seen = 0; seen < 3; seen++) {
+            a.process.stopBroker();
+            a.process.startBroker();
+            assertThat(folder.resolve("a/delivered"))
+                    .as("a crash must not find it")
+                    .doesNotExist();
+            try (Connection connection = a.connect()) {
+                Channel channel = connection.createChannel();
+                for (int i = 0; i <= seen; i++) {
+                    assertThat(channel.basicGet("orders", false).getEnvelope().isRedeliver())
+                            .isEqualTo(i < seen);
+                }
+            }
+        }
+    }
+
+    @Test
     void aNodeWithAnotherSecretOrNameLeavesTheDataAlone() throws Exception {
         Node a = new Node("a", Map.of("LEVERET_DISCOVERY_DNS", "localhost", "LEVERET_EXPECTED_NODES", "1"));
         a.process.startBroker();

@@ -71,6 +71,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         this.backfill = new BackfillReader(replica);
         ReplicaState state = replica.state();
         MessageId inherited = state.end();
+        RunSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
         this.queue = new QueueLeader(
@@ -88,7 +89,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                                         new DeadLetterSource(replica.incarnation(), placement.epoch()),
                                         replica.executor()),
                         inherited,
-                        Handover.of(state, placement).delivered(),
+                        beforeStop == null ? Handover.of(state, placement).delivered() : beforeStop,
                         this),
                 policy.queue());
         this.lost = new LostBodies(replica, core, this);
@@ -174,9 +175,15 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         serve();
     }
 
+    /** See {@link DeliveredAtStop}. */
+    void endDeliveries() {
+        context.deliveredAtStop.note(replica.generation(), epoch(), queue.delivered());
+        serve();
+    }
+
     private void serve() {
         core.refusePublishes(isPaused || !plannedMove.mayPublish());
-        if (isPaused || !plannedMove.mayDeliver()) {
+        if (isPaused || !plannedMove.mayDeliver() || context.deliveredAtStop.isNoted(replica.generation())) {
             queue.pause();
         } else {
             queue.resume();

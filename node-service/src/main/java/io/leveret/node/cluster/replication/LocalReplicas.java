@@ -261,6 +261,27 @@ public final class LocalReplicas {
         return left;
     }
 
+    /** The node stops: its durable queues without mirrors deliver no more, and tell {@link #deliveredAtStop}. */
+    public CompletionStage<Void> endDeliveries() {
+        return CompletableFuture.allOf(replicas.all().stream()
+                .map(each -> CompletableFuture.runAsync(() -> endDeliveries(each), each.executor()))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private void endDeliveries(LocalReplica replica) {
+        QueuePlacement placement = store.cluster().placement(replica.incarnation());
+        Leadership alone =
+                placement == null || placement.replicas().size() > 1 ? null : replica.leading(placement.epoch());
+        if (alone != null && replica.state().isDurable()) {
+            alone.endDeliveries();
+        }
+    }
+
+    /** What queues without mirrors keep over a planned stop. */
+    public DeliveredAtStop deliveredAtStop() {
+        return context.deliveredAtStop;
+    }
+
     private void awaitMoves(long deadline, CompletableFuture<Void> left) {
         boolean isMoving = replicas.all().stream().anyMatch(LocalReplica::isMovingAway);
         long remaining = deadline - context.clock.nanoTime();

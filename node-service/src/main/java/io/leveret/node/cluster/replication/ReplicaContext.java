@@ -21,6 +21,7 @@ final class ReplicaContext {
     final RebuildRequests rebuilds;
     final FaultHistory faults;
     final LostMessages lost = new LostMessages();
+    final DeliveredAtStop deliveredAtStop = new DeliveredAtStop();
     final UnansweredBytes unanswered = new UnansweredBytes();
     private final PeerTransport transport;
     /** Changes with the metadata. */

@@ -134,7 +134,8 @@ public final class PlannedMove {
                 || (core.committed().compareTo(takenBack) >= 0 && core.durable().compareTo(takenBack) >= 0);
     }
 
-    private static RunSet bounded(RunSet delivered) {
+    /** The same ids, or more ids in fewer runs. */
+    public static RunSet bounded(RunSet delivered) {
         if (delivered.runCount() <= RUNS_MAX) {
             return delivered;
         }
