@@ -131,6 +131,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
                 queue.subscribe(session, options),
                 subscription -> {
                     session.opened(subscription);
+                    session.limit(all.limit());
                     if (!method.isNoWait()) {
                         channel.send(new BasicMethod.ConsumeOk(tag));
                     }
@@ -310,8 +311,8 @@ final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     @Override
-    public void pauseForPrefetch() {
-        all.pause();
+    public void pauseForPrefetch(ConsumerSession waiting) {
+        all.pause(waiting);
     }
 
     void ack(BasicMethod.Ack method) {

@@ -3,9 +3,12 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The prefetch of a whole channel. All its consumers pause while the client has that many unsettled deliveries. When there
@@ -18,14 +21,21 @@ final class ChannelPrefetch {
     /** A consumer that does not use its turn for so long has nothing to deliver. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** A consumer that was idle may catch up by so many times the limit, while the others wait. */
+    private static final long LAG_MAX = 4;
+
     private final SerialExecutor executor;
     private final Collection<ConsumerSession> consumers;
-    /** Consumers that used up the room and may have more. Whose turn was longest ago is first. */
+    /** Consumers that used up the room, or found none. The one that was served least has the next turn. */
     private final LinkedHashSet<ConsumerSession> eager = new LinkedHashSet<>();
 
     private int limit;
     private int unacked;
+    private long servedMost;
     private boolean isPaused;
+    /** Has its turn, and has not delivered yet. */
+    private @Nullable ConsumerSession awaited;
+
     private Cancellable turn = () -> {};
 
     /** @param consumers all consumers of the channel, as they come and go */
@@ -41,6 +51,7 @@ final class ChannelPrefetch {
 
     void setLimit(int deliveries) {
         limit = deliveries;
+        List.copyOf(consumers).forEach(each -> each.limit(deliveries));
         resumeIfRoom();
     }
 
@@ -51,10 +62,15 @@ final class ChannelPrefetch {
     /** The consumer has sent a delivery that the client must settle. */
     void delivered(ConsumerSession consumer) {
         unacked++;
+        consumer.served = Math.max(consumer.served + 1, servedMost - LAG_MAX * limit);
+        servedMost = Math.max(servedMost, consumer.served);
         if (isReached()) {
-            eager.remove(consumer);
-            eager.add(consumer);
-            pause();
+            pause(consumer);
+        } else if (consumer == awaited) {
+            // Its queue delivers what it has in one batch. The room that is left then is for the others.
+            awaited = null;
+            turn.cancel();
+            turn = executor.schedule(() -> skip(consumer), 0);
         }
     }
 
@@ -63,9 +79,12 @@ final class ChannelPrefetch {
         unacked -= deliveries;
     }
 
-    void pause() {
+    /** There is no room, and this consumer may have more to deliver. */
+    void pause(ConsumerSession waiting) {
+        eager.add(waiting);
         if (!isPaused) {
             isPaused = true;
+            awaited = null;
             turn.cancel();
             consumers.forEach(ConsumerSession::pause);
         }
@@ -85,8 +104,9 @@ final class ChannelPrefetch {
             }
         }
         if (!isPaused && !eager.isEmpty()) {
-            ConsumerSession next = eager.iterator().next();
+            ConsumerSession next = Collections.min(eager, Comparator.comparingLong(each -> each.served));
             if (eager.size() > 1) {
+                awaited = next;
                 turn = executor.schedule(() -> skip(next), TURN_NANOS);
             }
             next.unpause();
@@ -95,6 +115,7 @@ final class ChannelPrefetch {
 
     private void skip(ConsumerSession consumer) {
         if (!isPaused) {
+            awaited = null;
             eager.remove(consumer);
             resume();
         }

@@ -29,6 +29,10 @@ final class ConsumerSession extends DeliverySession {
     private final boolean isNoAck;
     private final DeliverTemplate template;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
+    /** The deliveries that {@link ChannelPrefetch} counts against the share of this consumer. */
+    long served;
+
+    private int limit;
     private boolean isCancelled;
     private boolean isCancelledAtQueue;
     private boolean isPaused;
@@ -46,8 +50,8 @@ final class ConsumerSession extends DeliverySession {
         /** Whether the client has as many unsettled deliveries as the channel's prefetch allows. */
         boolean isPrefetchReached();
 
-        /** Pauses every consumer of the channel until the client settles deliveries. */
-        void pauseForPrefetch();
+        /** Pauses every consumer of the channel until the client settles deliveries. This one then needs a turn. */
+        void pauseForPrefetch(ConsumerSession waiting);
 
         /** Sends one delivery to the client. */
         void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered);
@@ -118,7 +122,7 @@ final class ConsumerSession extends DeliverySession {
             // A consumer that came after the others were paused must be paused, too. Otherwise the queue would at once
             // deliver the message to it again.
             pause();
-            channel.pauseForPrefetch();
+            channel.pauseForPrefetch(this);
             at.giveBack(number);
         } else {
             channel.deliver(this, number, message, isRedelivered);
@@ -169,6 +173,15 @@ final class ConsumerSession extends DeliverySession {
             if (!isPaused) {
                 at.resume();
             }
+        }
+    }
+
+    /** Tells the queue the channel's prefetch, which no single consumer can exceed. 0: there is none. */
+    void limit(int deliveries) {
+        Subscription at = subscription();
+        if (at != null && !isNoAck && deliveries != limit) {
+            limit = deliveries;
+            at.limit(deliveries);
         }
     }
 

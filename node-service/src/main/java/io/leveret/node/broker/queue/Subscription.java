@@ -31,6 +31,14 @@ public interface Subscription {
      */
     int identified(long from, long to, RunSetBuilder ids);
 
+    /**
+     * Limits the unsettled deliveries, beside the prefetch of the options. A far queue would otherwise send thousands of
+     * messages before it hears {@link #pause}.
+     *
+     * @param unsettledMax 0: no limit
+     */
+    void limit(int unsettledMax);
+
     /** Stops deliveries until {@link #resume}. Those in flight still arrive. */
     void pause();
 

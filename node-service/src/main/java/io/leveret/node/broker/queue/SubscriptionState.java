@@ -46,6 +46,7 @@ final class SubscriptionState implements LeaderSubscription {
     private boolean isClosed;
     private boolean isPaused;
     private boolean isIdentified;
+    private int limit;
     private long lastNumber;
     private int inFlight;
     private long inFlightBytes;
@@ -117,6 +118,7 @@ final class SubscriptionState implements LeaderSubscription {
                 && !isPaused
                 && !options.isPassive()
                 && (options.prefetch() == 0 || options.isNoAck() || unsettled.count() < options.prefetch())
+                && (limit == 0 || unsettled.count() < limit)
                 && inFlight < IN_FLIGHT_MAX
                 && inFlightBytes < IN_FLIGHT_BYTES_MAX
                 && subscriber.isWritable();
@@ -217,6 +219,13 @@ final class SubscriptionState implements LeaderSubscription {
     public int identified(long from, long to, RunSetBuilder ids) {
         queueExecutor.assertInside();
         return unsettled.ids(from, to, ids);
+    }
+
+    @Override
+    public void limit(int unsettledMax) {
+        queueExecutor.assertInside();
+        limit = unsettledMax;
+        owner.changed(this);
     }
 
     @Override

@@ -22,6 +22,8 @@ interface LeaderSession {
     /** Returns a delivery that did not reach the client. */
     void giveBack(long number);
 
+    void limit(int unsettledMax);
+
     void pause();
 
     void resume();

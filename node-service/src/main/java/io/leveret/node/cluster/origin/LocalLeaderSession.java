@@ -100,6 +100,11 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
+    public void limit(int unsettledMax) {
+        withSubscription(it -> it.limit(unsettledMax));
+    }
+
+    @Override
     public void pause() {
         withSubscription(LeaderSubscription::pause);
     }

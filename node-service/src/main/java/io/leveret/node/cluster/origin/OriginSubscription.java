@@ -68,6 +68,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private long shown;
 
     private long requests;
+    private int limit;
     private boolean isPaused;
     private boolean isCancelled;
     private boolean isHeldBack;
@@ -226,6 +227,9 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             return;
         }
         state = State.OPEN;
+        if (limit > 0) {
+            from.limit(limit);
+        }
         if (isPaused) {
             from.pause();
         }
@@ -367,6 +371,14 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         forget(number, number);
         if (session != null && number > base) {
             session.giveBack(number - base);
+        }
+    }
+
+    @Override
+    public void limit(int unsettledMax) {
+        limit = unsettledMax;
+        if (session != null) {
+            session.limit(unsettledMax);
         }
     }
 

@@ -79,6 +79,9 @@ final class PeerConsumer implements Subscriber {
             case RemoteFrame.GIVE_BACK:
                 long number = in.getLong();
                 return whileOpen(it -> it.giveBack(number));
+            case RemoteFrame.LIMIT:
+                int unsettledMax = (int) in.getLong();
+                return whileOpen(it -> it.limit(unsettledMax));
             case RemoteFrame.PAUSE:
                 return whileOpen(it -> {
                     isPaused = true;

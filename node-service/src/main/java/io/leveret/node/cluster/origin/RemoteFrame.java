@@ -29,6 +29,8 @@ final class RemoteFrame {
     /** Asks for the message ids of the deliveries. */
     static final byte IDENTIFY = 10;
 
+    static final byte LIMIT = 11;
+
     static final byte SUBSCRIBED = 33;
     static final byte REFUSED = 34;
     static final byte NOT_LEADER = 35;

@@ -89,6 +89,11 @@ final class RemoteLeaderSession implements LeaderSession {
     }
 
     @Override
+    public void limit(int unsettledMax) {
+        send(RemoteFrame.withNumber(RemoteFrame.LIMIT, number, unsettledMax));
+    }
+
+    @Override
     public void pause() {
         send(RemoteFrame.plain(RemoteFrame.PAUSE, number));
     }

@@ -241,6 +241,11 @@ final class MemoryQueue implements QueueHandle {
         }
 
         @Override
+        public void limit(int unsettledMax) {
+            hand(subscriber, () -> at.limit(unsettledMax));
+        }
+
+        @Override
         public void pause() {
             hand(subscriber, at::pause);
         }

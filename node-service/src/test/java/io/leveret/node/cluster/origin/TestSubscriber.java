@@ -77,6 +77,11 @@ final class TestSubscriber implements Subscriber {
         return open;
     }
 
+    void limit(int unsettledMax) {
+        CompletableFuture.runAsync(() -> subscription.limit(unsettledMax), executor)
+                .join();
+    }
+
     void close() {
         executor.execute(() -> subscription().close());
     }
