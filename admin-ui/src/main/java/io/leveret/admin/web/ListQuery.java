@@ -176,6 +176,14 @@ public record ListQuery(
         }
         if (path.size() == 1) {
             into.set(path.get(0), value);
+        } else if (value.isArray() && value.values().stream().allMatch(JsonNode::isObject)) {
+            ArrayNode rows = into.withArrayProperty(path.get(0));
+            for (int i = 0; i < value.size(); i++) {
+                pick(
+                        value.get(i),
+                        rows.get(i) instanceof ObjectNode row ? row : rows.addObject(),
+                        path.subList(1, path.size()));
+            }
         } else if (value.isObject()) {
             ObjectNode inner =
                     into.get(path.get(0)) instanceof ObjectNode there ? there : JsonNodeFactory.instance.objectNode();

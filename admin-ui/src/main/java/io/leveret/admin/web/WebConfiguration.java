@@ -25,6 +25,11 @@ class WebConfiguration {
         });
     }
 
+    @Bean
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> reasonPhrases() {
+        return factory -> factory.setProtocol(ReasonPhrases.class.getName());
+    }
+
     /** Treats {@code /api/users/} as {@code /api/users}, for every method. */
     @Bean
     FilterRegistrationBean<UrlHandlerFilter> trailingSlashes() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.AdminTest;
 import io.leveret.admin.FakeNode;
 import io.leveret.admin.Samples;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -171,6 +172,21 @@ class ApiTest extends AdminTest {
         assertThat(call("DELETE", "/api/connections/username/guest", "guest:pw", "")
                         .statusCode())
                 .isEqualTo(400);
+    }
+
+    @Test
+    void theStatusLineHasItsWords() throws Exception {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/api/queues").toURL().openConnection();
+        assertThat(connection.getResponseMessage()).isEqualTo("Unauthorized");
+    }
+
+    @Test
+    void columnsReachIntoLists() throws Exception {
+        NODE.shows("/overview", Samples.overview());
+        assertThat(get("/api/overview?columns=contexts.path,contexts.port", "guest:pw")
+                        .body())
+                .isEqualTo("{\"contexts\":[{\"path\":\"/\",\"port\":\"" + port + "\"}]}");
     }
 
     @Test
