@@ -1,19 +1,14 @@
 package io.leveret.admin;
 
+import io.leveret.model.MemberAddress;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The properties of Spring that follow from the variables of Leveret. */
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
     private static final String BUNDLE = "spring.ssl.bundle.pem.admin.";
-    private static final int CONTROL = 15_681;
-    private static final int CONTROL_PART = 4;
-    /** A colon that is not part of an IPv6 address in brackets. */
-    private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
 
     private AdminProperties() {}
 
@@ -29,11 +24,14 @@ final class AdminProperties {
         if (!members.isBlank() && !environment.containsKey(NODES)) {
             properties.put(
                     NODES,
-                    Stream.of(members.split(",")).map(AdminProperties::control).collect(Collectors.joining(",")));
+                    MemberAddress.parseAll(members).stream()
+                            .map(MemberAddress::control)
+                            .collect(Collectors.joining(",")));
         }
         String own = environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
         if (!own.isBlank()) {
-            properties.putIfAbsent(NODES, (own.matches("[^\\[]*:.*") ? "[" + own + "]" : own) + ":" + CONTROL);
+            properties.putIfAbsent(
+                    NODES, (own.matches("[^\\[]*:.*") ? "[" + own + "]" : own) + ":" + MemberAddress.CONTROL_PORT);
         }
         String address = environment.getOrDefault("LEVERET_ADMIN_BIND", "");
         if (!address.isBlank()) {
@@ -51,11 +49,5 @@ final class AdminProperties {
             }
         }
         return properties;
-    }
-
-    /** The control address of a member: {@code name=host}, or {@code name=host} with its four ports. */
-    private static String control(String member) {
-        String[] parts = COLON.split(member.substring(member.indexOf('=') + 1).strip());
-        return parts[0] + ":" + (parts.length > CONTROL_PART ? parts[CONTROL_PART] : CONTROL);
     }
 }

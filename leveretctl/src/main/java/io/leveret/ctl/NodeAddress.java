@@ -1,5 +1,7 @@
 package io.leveret.ctl;
 
+import io.leveret.model.MemberAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,14 +21,10 @@ import java.util.regex.Pattern;
  */
 record NodeAddress(String node, String host, int port) {
     private static final int PORT_BASE = 15680;
-    private static final int PORT_USUAL = 15681;
+    private static final int PORT_USUAL = MemberAddress.CONTROL_PORT;
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORT_MAX = 65_535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/\\s]+):([0-9]+)");
-    /** The index of the control port in {@code host:link:hazelcast:raft:control}. */
-    private static final int CONTROL_PART = 4;
-    /** A colon that is not part of an IPv6 address in brackets. */
-    private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
 
     /** @param given the name of the node, with or without {@code @host} */
     static NodeAddress of(String given, Map<String, String> environment) {
@@ -40,13 +38,12 @@ record NodeAddress(String node, String host, int port) {
                 throw new CtlFailure(
                         CtlFailure.USAGE, "Error: LEVERET_CONTROL must be host:port, but it is '" + control + "'.");
             }
-            return new NodeAddress(node, address.group(1), port(address.group(2), "LEVERET_CONTROL"));
+            return new NodeAddress(node, address.group(1), port(address.group(2)));
         }
-        for (String member :
-                environment.getOrDefault("LEVERET_INITIAL_MEMBERS", "").split(",")) {
-            String known = member.substring(0, Math.max(0, member.indexOf('='))).strip();
+        for (MemberAddress member : members(environment)) {
+            String known = member.name().value();
             if (known.equals(name) || known.startsWith(name + "@")) {
-                return ofMember(known, member.substring(member.indexOf('=') + 1).strip());
+                return new NodeAddress(known, member.host(), member.controlPort());
             }
         }
         if (name.equals(own)) {
@@ -59,20 +56,19 @@ record NodeAddress(String node, String host, int port) {
         return new NodeAddress(node, host, own.isEmpty() ? byRule(node) : PORT_USUAL);
     }
 
-    /** @param where the host, or the host and its four ports */
-    private static NodeAddress ofMember(String node, String where) {
-        String[] parts = COLON.split(where, -1);
-        return new NodeAddress(
-                node,
-                parts[0],
-                parts.length > CONTROL_PART ? port(parts[CONTROL_PART], "LEVERET_INITIAL_MEMBERS") : PORT_USUAL);
+    private static List<MemberAddress> members(Map<String, String> environment) {
+        try {
+            return MemberAddress.parseAll(environment.getOrDefault("LEVERET_INITIAL_MEMBERS", ""));
+        } catch (IllegalArgumentException e) {
+            throw new CtlFailure(CtlFailure.USAGE, "Error: LEVERET_INITIAL_MEMBERS: " + e.getMessage());
+        }
     }
 
-    private static int port(String digits, String setting) {
+    private static int port(String digits) {
         int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
         if (port < 1 || port > PORT_MAX) {
             throw new CtlFailure(
-                    CtlFailure.USAGE, "Error: " + setting + " has the port '" + digits + "'. Ports are 1 to 65535.");
+                    CtlFailure.USAGE, "Error: LEVERET_CONTROL has the port '" + digits + "'. Ports are 1 to 65535.");
         }
         return port;
     }
