@@ -65,6 +65,17 @@ spring:
   thymeleaf:
     check-template-location: false
 management:
+  metrics:
+    # What /metrics shows, to everybody. promtool objects to the names of the three that are left out.
+    enable:
+      all: false
+      jvm: true
+      jvm.compilation: false
+      logback: true
+      process: true
+      process.cpu.time: false
+      http.server.requests: true
+      http.server.requests.active: false
   endpoint:
     health:
       probes:

@@ -41,6 +41,8 @@ final class ListenerLines {
             case "amqp/ssl" -> "AMQP 0-9-1 and AMQP 1.0 over TLS";
             case "clustering" -> "inter-node and CLI tool communication";
             case "http" -> "HTTP API";
+            case "http/prometheus" -> "Prometheus exporter API over HTTP";
+            case "https/prometheus" -> "Prometheus exporter API over TLS (HTTPS)";
             default -> protocol(listener);
         };
     }

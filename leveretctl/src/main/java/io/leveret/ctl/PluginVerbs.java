@@ -26,6 +26,7 @@ final class PluginVerbs {
             "rabbitmq_federation_management",
             "rabbitmq_management",
             "rabbitmq_management_agent",
+            "rabbitmq_prometheus",
             "rabbitmq_shovel",
             "rabbitmq_shovel_management");
 

@@ -36,6 +36,7 @@ import io.leveret.node.federation.Federation;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.migration.Migration;
 import io.leveret.node.migration.Migrations;
+import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
@@ -57,6 +58,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -136,6 +138,7 @@ final class Broker {
     private final ClusterPlanner planner = new ClusterPlanner();
     private final NodeIdentity identity;
     private final EventLoops loops;
+    private volatile @Nullable BrokerMetrics metrics;
     /**
      * @param data released when this broker is closed, or when this constructor fails
      * @throws IOException when the data directory is in use, damaged or of a newer format, or a port is taken
@@ -276,6 +279,8 @@ final class Broker {
                             definitions != null && definitions.has("vhosts"),
                             randomness)));
         }
+        metrics =
+                new BrokerMetrics(control.figures(), store, replicas, connections(), journal, authenticator.attempts());
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
         config.limits().applyTo(memory, disk);
@@ -374,6 +379,11 @@ final class Broker {
             connections().accept();
             pauses.paused(false);
         }
+    }
+
+    /** Empty until this node has the metadata of its cluster. */
+    Optional<BrokerMetrics> metrics() {
+        return Optional.ofNullable(metrics);
     }
 
     ControlScope controlScope() {

@@ -20,6 +20,7 @@ import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.metrics.QueueFault;
+import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.NodeClock;
@@ -134,6 +135,13 @@ final class BrokerControl {
         }
         listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
         listeners.add(new ListenerView(node, "http", inner, config.self().controlPort()));
+        for (MetricsEndpoint each : config.metrics()) {
+            listeners.add(new ListenerView(
+                    node,
+                    each.protocol(),
+                    address(each.address()),
+                    each.address().getPort()));
+        }
         return List.copyOf(listeners);
     }
 

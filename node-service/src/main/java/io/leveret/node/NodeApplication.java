@@ -3,11 +3,12 @@ package io.leveret.node;
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.control.ControlApi;
+import io.leveret.node.prometheus.MetricsServer;
 import io.leveret.node.runtime.FatalFaultHandler;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsMaterial;
-import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import jakarta.servlet.http.HttpServlet;
 import java.security.Security;
 import java.util.HashMap;
@@ -125,8 +126,8 @@ public class NodeApplication {
     }
 
     @Bean
-    MeterBinder nodeMeters(NodeProcess process) {
-        return new NodeMeters(process);
+    MetricsServer metricsServer(NodeConfig config, NodeProcess process, PrometheusMeterRegistry meters) {
+        return new MetricsServer(config.metrics(), process::metrics, meters);
     }
 
     /** The control API answers from the start of the process, in any state of the broker. */

@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.shovel.ShovelDefinition;
 import io.leveret.node.standby.StandbySettings;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ public record NodeConfig(
         List<MemberAddress> members,
         DiscoverySettings discovery,
         AmqpSettings amqp,
+        List<MetricsEndpoint> metrics,
         String clusterInterface,
         Duration netTickTime,
         Duration mirrorDeadline,
@@ -77,6 +79,7 @@ public record NodeConfig(
                 members,
                 DiscoverySettings.read(settings),
                 AmqpSettings.read(settings),
+                MetricsSettings.read(settings),
                 clusterInterface(settings),
                 netTickTime,
                 settings.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),

@@ -7,6 +7,7 @@ import io.leveret.node.cluster.metadata.ForceBoot;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
+import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.FolderLock;
@@ -85,6 +86,12 @@ final class NodeProcess implements NodeControl, MemberControl {
     public @Nullable ControlScope scope() {
         Broker running = broker;
         return running == null || state.isStarting() ? null : running.controlScope();
+    }
+
+    /** Empty while the broker is stopped or starting. */
+    Optional<BrokerMetrics> metrics() {
+        Broker running = broker;
+        return running == null || state.isStarting() ? Optional.empty() : running.metrics();
     }
 
     @Override

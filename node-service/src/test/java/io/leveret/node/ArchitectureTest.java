@@ -89,6 +89,19 @@ class ArchitectureTest {
                             "cluster.replication",
                             "runtime")),
             entry(
+                    "prometheus",
+                    Set.of(
+                            "metrics",
+                            "amqp.server",
+                            "broker.auth",
+                            "broker.definitions",
+                            "broker.queue",
+                            "journal",
+                            "cluster.metadata",
+                            "cluster.replication",
+                            "tls",
+                            "runtime")),
+            entry(
                     "bridge",
                     Set.of(
                             "broker.auth",
@@ -127,6 +140,7 @@ class ArchitectureTest {
             entry("io.netty..", Set.of("runtime", "amqp.wire", "amqp.server", "cluster.peer")),
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.metadata")),
+            entry("io.prometheus..", Set.of("prometheus")),
             entry("com.rabbitmq..", Set.of("bridge")),
             entry("java.nio.channels..", Set.of("journal", "runtime", "standby")));
 

@@ -43,7 +43,7 @@ final class Cluster extends BrokerCluster {
     private final Map<String, String> settings;
     private final @Nullable Lab lab;
 
-    private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls) {}
+    private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls, int metrics) {}
 
     /** The exit code and the output of a command. */
     record Output(int code, String out, String err) {}
@@ -53,14 +53,15 @@ final class Cluster extends BrokerCluster {
         this.settings = settings;
         this.lab = lab;
         this.secret = Files.writeString(folder().resolve("secret"), SECRET);
-        int[] ports = FreePorts.find(count * 6 + 1);
+        int[] ports = FreePorts.find(count * 7 + 1);
         for (int i = 0; i < count; i++) {
-            int at = i * 6;
+            int at = i * 7;
             String wanted = i == 0 ? settings.get(FIRST_AMQP_PORT) : null;
             int amqp = wanted == null ? ports[at] : Integer.parseInt(wanted);
-            nodes.add(new Ports(amqp, ports[at + 1], ports[at + 2], ports[at + 3], ports[at + 4], ports[at + 5]));
+            nodes.add(new Ports(
+                    amqp, ports[at + 1], ports[at + 2], ports[at + 3], ports[at + 4], ports[at + 5], ports[at + 6]));
         }
-        this.adminPort = ports[count * 6];
+        this.adminPort = ports[count * 7];
     }
 
     /**
@@ -163,6 +164,10 @@ final class Cluster extends BrokerCluster {
         return nodes.get(node - 1).control();
     }
 
+    String metricsUrl(int node) {
+        return "http://" + host(node) + ":" + nodes.get(node - 1).metrics() + "/metrics";
+    }
+
     String adminUrl() {
         return "http://" + LOOPBACK + ":" + adminPort;
     }
@@ -188,6 +193,7 @@ final class Cluster extends BrokerCluster {
         environment.put("LEVERET_DATA", data(node).toString());
         environment.put("LEVERET_INITIAL_MEMBERS", members());
         environment.put(FIRST_AMQP_PORT, String.valueOf(own.amqp()));
+        environment.put("LEVERET_METRICS_PORT", String.valueOf(own.metrics()));
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
             environment.put("LEVERET_TLS_PORT", String.valueOf(own.tls()));
         }
@@ -243,6 +249,7 @@ final class Cluster extends BrokerCluster {
                 "LEVERET_INITIAL_MEMBERS",
                 name(1) + "=" + LOOPBACK + ":" + ports[0] + ":" + ports[1] + ":" + ports[2] + ":" + ports[3]);
         environment.put("LEVERET_AMQP_PORT", String.valueOf(ports[4]));
+        environment.put("LEVERET_METRICS_PORT", "none");
         environment.put("LEVERET_JAR", jar("node-service"));
         environment.putAll(wrong);
         run("extra", List.of(), "bin/run-node", environment);

@@ -65,7 +65,7 @@ final class NodeProgram {
 
     /** Starts a node alone and stops it again. Java writes the archive at its end. */
     private static void train(Path jar, Path archive) throws IOException, InterruptedException {
-        int[] ports = FreePorts.find(5);
+        int[] ports = FreePorts.find(6);
         Path log = FOLDER.resolve("training.log");
         Map<String, String> environment = new HashMap<>();
         environment.put("LEVERET_NODE_NAME", Cluster.name(1));
@@ -73,6 +73,7 @@ final class NodeProgram {
                 "LEVERET_INITIAL_MEMBERS",
                 Cluster.name(1) + "=127.0.0.1:" + ports[0] + ":" + ports[1] + ":" + ports[2] + ":" + ports[3]);
         environment.put("LEVERET_AMQP_PORT", String.valueOf(ports[4]));
+        environment.put("LEVERET_METRICS_PORT", String.valueOf(ports[5]));
         environment.put("LEVERET_SECRET", "a secret for the training");
         environment.put(
                 "LEVERET_DATA", Files.createTempDirectory(FOLDER, "training").toString());

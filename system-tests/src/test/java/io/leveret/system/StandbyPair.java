@@ -73,6 +73,7 @@ final class StandbyPair extends BrokerCluster {
                 nodeName(process) + "=" + LOOPBACK + ":" + port(process, 0) + ":" + port(process, 1) + ":"
                         + port(process, 2) + ":" + controlPort(process));
         environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort(process)));
+        environment.put("LEVERET_METRICS_PORT", "none");
         environment.put("LEVERET_JAR", NodeProgram.jar());
         environment.put("LD_PRELOAD", hangingDisk.toString());
         environment.put("HANGING_DISK", hangs(process).toString());

@@ -15,6 +15,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.metrics.NodeFacts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,8 +34,8 @@ final class DefinitionsExport {
     static DefinitionsView all(DefinitionsImage image, String version) {
         Collection<VhostName> vhosts = image.vhosts().keySet();
         return new DefinitionsView(
-                OverviewResource.COMPATIBLE_VERSION,
-                OverviewResource.COMPATIBLE_VERSION,
+                NodeFacts.COMPATIBLE_VERSION,
+                NodeFacts.COMPATIBLE_VERSION,
                 OverviewResource.PRODUCT,
                 version,
                 image.users().values().stream()
@@ -60,7 +61,7 @@ final class DefinitionsExport {
     static DefinitionsView of(DefinitionsImage image, VhostName vhost) {
         List<VhostName> one = List.of(vhost);
         return new DefinitionsView(
-                OverviewResource.COMPATIBLE_VERSION,
+                NodeFacts.COMPATIBLE_VERSION,
                 null,
                 null,
                 null,

@@ -13,6 +13,7 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.ClusterView.Selection;
 import io.leveret.node.metrics.LocalFigures;
+import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.NodeTotals;
@@ -26,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The overview of the cluster, its nodes, and requests that concern the whole cluster. */
 final class OverviewResource {
-    /** The RabbitMQ version whose interfaces Leveret implements. */
-    static final String COMPATIBLE_VERSION = "3.10.8";
 
     static final String PRODUCT = "Leveret";
 
@@ -73,7 +72,7 @@ final class OverviewResource {
         List<NodeReport> reports = isPlain ? List.of() : cluster.reports(Set.of(Part.TOTALS, Part.NODE), selection);
         NodeTotals totals = Totals.sum(reports);
         return new OverviewView(
-                COMPATIBLE_VERSION,
+                NodeFacts.COMPATIBLE_VERSION,
                 "basic",
                 Map.of(
                         "global",
@@ -85,7 +84,7 @@ final class OverviewResource {
                 LocalFigures.EXCHANGE_TYPES,
                 scope.version(),
                 PRODUCT,
-                COMPATIBLE_VERSION,
+                NodeFacts.COMPATIBLE_VERSION,
                 ParameterResource.clusterName(image.definitions()),
                 Runtime.version().toString(),
                 "Java " + Runtime.version(),

@@ -4,9 +4,11 @@ import io.leveret.model.QueueName;
 import io.leveret.model.view.NamedFeature;
 import io.leveret.model.view.Window;
 import io.leveret.node.amqp.server.ConnectionRegistry;
+import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.runtime.NodeClock;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -66,5 +68,25 @@ public final class LocalFigures {
             Set<Part> parts, Collection<QueueName> led, Set<String> owners, Map<Window.Figures, Window> windows) {
         return new LocalReport(facts, connections, queues, queueChurn, clock, isPaused, rates.with(windows))
                 .with(parts, led, owners);
+    }
+
+    /** The name, limits and alarms of this node. */
+    public NodeFacts facts() {
+        return facts;
+    }
+
+    /** The counts of created and deleted queues. */
+    public QueueChurn queueChurn() {
+        return queueChurn;
+    }
+
+    /** The time since the broker started. */
+    public Duration uptime() {
+        return Duration.ofNanos(clock.nanoTime() - facts.startedNanos());
+    }
+
+    /** The part of the last readings in which no message of the queue waited for a consumer, from 0 to 1. */
+    public double consumerCapacity(QueueName name, QueueStatistics queue) {
+        return new QueueReports(rates).capacity(QueueReports.id(name), queue);
     }
 }

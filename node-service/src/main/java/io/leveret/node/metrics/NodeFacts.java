@@ -25,4 +25,7 @@ public record NodeFacts(
         BooleanSupplier isDiskLow,
         BooleanSupplier isDiskHanging,
         LongSupplier diskFreeBytes,
-        LongSupplier diskLowBytes) {}
+        LongSupplier diskLowBytes) {
+    /** The RabbitMQ version whose interfaces Leveret implements. */
+    public static final String COMPATIBLE_VERSION = "3.10.8";
+}

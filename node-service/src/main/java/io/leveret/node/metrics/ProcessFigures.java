@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The resources that the process of a node uses. Any thread. */
-final class ProcessFigures {
+public final class ProcessFigures {
     private static final List<NamedFeature> MECHANISMS = List.of(
             new NamedFeature("PLAIN", "SASL PLAIN authentication mechanism", true),
             new NamedFeature("AMQPLAIN", "QPid AMQPLAIN mechanism", true));
@@ -82,6 +82,11 @@ final class ProcessFigures {
 
     /** The counters of the process since its start. Counters that the system does not provide are left out. */
     CounterSet counters() {
+        return rates.counters(facts.node(), counts());
+    }
+
+    /** The same counters without rates, by their names in the views. */
+    public static Map<String, Long> counts() {
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put(
                 "gc_num",
@@ -96,7 +101,7 @@ final class ProcessFigures {
                 counts.put(name, value);
             }
         });
-        return rates.counters(facts.node(), counts);
+        return counts;
     }
 
     /** The use of the process's memory, in bytes. */

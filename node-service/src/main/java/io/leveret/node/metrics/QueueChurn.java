@@ -37,15 +37,18 @@ public final class QueueChurn implements MetadataListener {
         return placement != null && placement.isLedBy(self);
     }
 
-    long declared() {
+    /** How often clients of this node declared a queue, new or not. */
+    public long declared() {
         return declares.getAsLong();
     }
 
-    long created() {
+    /** Queues that were created with their leader here. */
+    public long created() {
         return created.sum();
     }
 
-    long deleted() {
+    /** Queues that were deleted while their leader was here. */
+    public long deleted() {
         return deleted.sum();
     }
 }

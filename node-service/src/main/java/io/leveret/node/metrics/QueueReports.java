@@ -22,7 +22,7 @@ final class QueueReports {
     }
 
     QueueReport report(QueueName name, QueueStatistics queue) {
-        String id = name.vhost() + "/" + name.value();
+        String id = id(name);
         List<ConsumerStatistics> consumers = queue.consumers();
         return new QueueReport(
                 name.vhost().value(),
@@ -46,12 +46,20 @@ final class QueueReports {
                 queue.headTimestamp());
     }
 
+    static String id(QueueName name) {
+        return name.vhost() + "/" + name.value();
+    }
+
+    double capacity(String id, QueueStatistics queue) {
+        return queue.consumers().isEmpty() ? 0 : rates.average(id, "served", queue.isServed() ? 1 : 0);
+    }
+
     private QueueFigures figures(String id, QueueStatistics queue) {
         long messages = queue.ready() + queue.unacked();
         long bytes = queue.readyBytes() + queue.unackedBytes();
         // Nobody counts which bodies in memory belong to unacked messages, so they count for ready messages first.
         long readyInMemory = Math.min(queue.ready(), queue.messagesInMemory());
-        double capacity = queue.consumers().isEmpty() ? 0 : rates.average(id, "served", queue.isServed() ? 1 : 0);
+        double capacity = capacity(id, queue);
         return new QueueFigures(
                 messages,
                 rates.gauge(Window.Figures.LENGTHS, id, "messages", messages),

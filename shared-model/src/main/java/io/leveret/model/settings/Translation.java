@@ -117,7 +117,10 @@ final class Translation {
     private void tls() {
         boolean isOpen = variables.containsKey("LEVERET_TLS_PORT") && !isNone.contains("listeners.ssl");
         if (!isOpen) {
-            variables.keySet().removeIf(each -> each.contains("_TLS_") && !each.contains("_ADMIN_"));
+            variables
+                    .keySet()
+                    .removeIf(
+                            each -> each.contains("_TLS_") && !each.contains("_ADMIN_") && !each.contains("_METRICS_"));
             return;
         }
         if (!"true".equals(variables.get(VERIFY))) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * At the limit the listeners accept nothing more, and new clients wait in the queue of the operating system. A client
  * that does not log in in time is disconnected, so the listeners soon go on. Any thread.
  */
-final class AcceptLimit {
+public final class AcceptLimit {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptLimit.class);
     /** For the files of the journal and of the metadata, the links, the control port, and libraries. */
     private static final long RESERVED_MAX = 1_024;
@@ -35,7 +35,8 @@ final class AcceptLimit {
                 : new AcceptLimit(Long.MAX_VALUE);
     }
 
-    static long socketsMax(long filesMax) {
+    /** How many clients may be connected when the process may open this many files. */
+    public static long socketsMax(long filesMax) {
         return Math.max(1, filesMax - Math.min(RESERVED_MAX, filesMax / 2));
     }
 

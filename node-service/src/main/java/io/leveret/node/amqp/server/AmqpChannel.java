@@ -18,7 +18,6 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -43,7 +42,7 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
 
     private final int number;
     private final ConnectionContext context;
-    private final ChannelCounters counters = new ChannelCounters();
+    private final ChannelCounters counters;
     private final ContentAssembler assembler;
     private final ChannelTransaction transaction;
     private final ChannelPublisher publisher;
@@ -60,7 +59,8 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
     private String lastQueue = "";
     private long usedAtMillis;
 
-    AmqpChannel(int number, ConnectionContext context, long serial) {
+    AmqpChannel(int number, ConnectionContext context, long serial, ClientTotals totals) {
+        this.counters = new ChannelCounters(totals);
         this.number = number;
         this.context = context;
         backlog = new CommandBacklog(context.control());
@@ -266,9 +266,8 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
         backlog.clear();
     }
 
-    /** How many messages this channel has published to each exchange. */
-    List<ChannelStatistics.Exchange> exchangeCounts() {
-        return counters.exchanges.snapshot();
+    ChannelCounters counters() {
+        return counters;
     }
 
     private void release() {
@@ -345,8 +344,9 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
                 consumers.globalPrefetch(),
                 transaction.isSelected(),
                 publisher.isConfirm(),
-                counters.snapshot(),
+                counters.report(),
                 counters.exchanges.snapshot(),
+                counters.deliveries(),
                 consumers.statistics());
     }
 

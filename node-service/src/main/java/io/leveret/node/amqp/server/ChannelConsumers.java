@@ -215,8 +215,8 @@ final class ChannelConsumers implements ConsumerSession.Host {
             get(queue, known);
             return;
         }
-        GetSession session =
-                new GetSession(context.executor(), this::isTransactional, queue, isNoAck, () -> gets.remove(key));
+        GetSession session = new GetSession(
+                context.executor(), this::isTransactional, queue, countsOf(queue), isNoAck, () -> gets.remove(key));
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/get" + (isNoAck ? "/no-ack" : ""), "", isNoAck, false, 0, true, Map.of());
         channel.await(
@@ -228,7 +228,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
                 },
                 refusal -> {
                     if (refusal instanceof SubscriptionRefusedException) {
-                        getEmpty(); // another consumer is exclusive
+                        getEmpty(queue); // another consumer is exclusive
                         return true;
                     }
                     return false;
@@ -242,16 +242,16 @@ final class ChannelConsumers implements ConsumerSession.Host {
         channel.await(left, ready -> {
             GetSession.Got got = session.take();
             if (got == null) {
-                getEmpty();
+                getEmpty(queue);
                 return;
             }
             long tag = session.isNoAck() ? unacked.skip() : unacked.add(session, got.number());
             if (session.isNoAck()) {
-                counters.gotNoAck++;
+                session.counts.gotNoAck++;
             } else {
-                counters.got++;
+                session.counts.got++;
             }
-            counters.redelivered += got.isRedelivered() ? 1 : 0;
+            session.counts.redelivered += got.isRedelivered() ? 1 : 0;
             Message message = got.message();
             trace(session, message, got.isRedelivered());
             int count = (int) Math.max(0, Math.min(Integer.MAX_VALUE, ready));
@@ -261,8 +261,13 @@ final class ChannelConsumers implements ConsumerSession.Host {
         });
     }
 
-    private void getEmpty() {
-        counters.gotEmpty++;
+    @Override
+    public DeliveryCounts countsOf(QueueHandle queue) {
+        return counters.of(queue.name());
+    }
+
+    private void getEmpty(QueueHandle queue) {
+        countsOf(queue).gotEmpty++;
         channel.send(new BasicMethod.GetEmpty());
     }
 
@@ -271,15 +276,15 @@ final class ChannelConsumers implements ConsumerSession.Host {
         long tag;
         if (session.isNoAck()) {
             tag = unacked.skip();
-            counters.deliveredNoAck++;
+            session.counts.deliveredNoAck++;
             if (!session.options().isNoAck()) {
                 session.settle(number, number, Settlement.ACK);
             }
         } else {
             tag = unacked.add(session, number);
-            counters.delivered++;
+            session.counts.delivered++;
         }
-        counters.redelivered += isRedelivered ? 1 : 0;
+        session.counts.redelivered += isRedelivered ? 1 : 0;
         trace(session, message, isRedelivered);
         DeliverTemplate template = session.template();
         context.out().deliver(template, channel.number(), tag, isRedelivered, message);
@@ -301,7 +306,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
 
     /** Sends the answer to a request to the client. */
     private void deliverReply(DeliverTemplate template, Message message) {
-        counters.deliveredNoAck++;
+        counters.otherDeliveries.deliveredNoAck++;
         context.out().deliver(template, channel.number(), unacked.skip(), false, message);
     }
 
@@ -337,9 +342,6 @@ final class ChannelConsumers implements ConsumerSession.Host {
             throw AmqpException.channel(
                     ReplyCode.PRECONDITION_FAILED, "unknown delivery tag " + Long.toUnsignedString(tag));
         }
-        if (settlement == Settlement.ACK && held == null) {
-            counters.acked += count;
-        }
         all.resumeIfRoom();
     }
 
@@ -357,9 +359,6 @@ final class ChannelConsumers implements ConsumerSession.Host {
     void apply(DeliverySession session, long from, long to, Settlement settlement) {
         settleRange(session, from, to, settlement);
         session.flushAcks();
-        if (settlement == Settlement.ACK) {
-            counters.acked += to - from + 1;
-        }
     }
 
     /** A commit has settled all that it held. */
@@ -395,6 +394,9 @@ final class ChannelConsumers implements ConsumerSession.Host {
     private void settleRange(DeliverySession session, long from, long to, Settlement settlement) {
         if (session instanceof ConsumerSession) {
             all.settled((int) (to - from + 1));
+        }
+        if (settlement == Settlement.ACK) {
+            session.counts.acked += to - from + 1;
         }
         session.settle(from, to, settlement);
     }

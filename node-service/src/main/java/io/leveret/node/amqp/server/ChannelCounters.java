@@ -1,32 +1,71 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.QueueName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 /** The counters of one channel. Used on the connection's event loop. */
 final class ChannelCounters {
+    /** Deliveries from further queues appear only in the sums of the channel. */
+    static final int QUEUES_MAX = 256;
+
     long published;
+    long routed;
     long confirmed;
     long returnedUnroutable;
     long droppedUnroutable;
-    long delivered;
-    long deliveredNoAck;
-    long got;
-    long gotNoAck;
-    long gotEmpty;
-    long acked;
-    long redelivered;
     final ExchangeCounts exchanges = new ExchangeCounts();
 
-    ChannelStatistics.Counters snapshot() {
-        return new ChannelStatistics.Counters(
+    /** Direct replies, and deliveries from the queues beyond {@link #QUEUES_MAX}. */
+    final DeliveryCounts otherDeliveries = new DeliveryCounts();
+
+    private final Map<String, DeliveryCounts> byQueue = new HashMap<>();
+    private final ClientTotals.Share share;
+    private long publishedWithoutConfirm = Long.MAX_VALUE;
+
+    ChannelCounters(ClientTotals totals) {
+        this.share = totals.newShare();
+    }
+
+    /** The channel is in confirm mode from now on. */
+    void confirmSelected() {
+        publishedWithoutConfirm = Math.min(publishedWithoutConfirm, published);
+    }
+
+    /** The counts for a queue. A subscription keeps them, so that a delivery needs no look-up. */
+    DeliveryCounts of(QueueName queue) {
+        return byQueue.size() < QUEUES_MAX
+                ? byQueue.computeIfAbsent(queue.value(), name -> new DeliveryCounts())
+                : byQueue.getOrDefault(queue.value(), otherDeliveries);
+    }
+
+    List<ChannelStatistics.Deliveries> deliveries() {
+        return byQueue.entrySet().stream()
+                .map(each -> each.getValue().snapshot(each.getKey()))
+                .toList();
+    }
+
+    /** Sums the counters up, and brings the totals of the node up to date with them. */
+    ChannelStatistics.Counters report() {
+        DeliveryCounts all = new DeliveryCounts();
+        all.add(otherDeliveries);
+        byQueue.values().forEach(all::add);
+        ChannelStatistics.Counters counters = new ChannelStatistics.Counters(
                 published,
+                Math.max(0, published - publishedWithoutConfirm),
+                routed,
                 confirmed,
                 returnedUnroutable,
                 droppedUnroutable,
-                delivered,
-                deliveredNoAck,
-                got,
-                gotNoAck,
-                gotEmpty,
-                acked,
-                redelivered);
+                all.delivered,
+                all.deliveredNoAck,
+                all.got,
+                all.gotNoAck,
+                all.gotEmpty,
+                all.acked,
+                all.redelivered);
+        share.update(counters);
+        return counters;
     }
 }

@@ -103,6 +103,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
             throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "cannot switch from tx to confirm mode");
         }
         confirms.select();
+        counters.confirmSelected();
     }
 
     /** The channel enters transaction mode: from now on the transaction holds what the client publishes. */
@@ -177,6 +178,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         Message message = routed.message();
         counters.published++;
         List<QueueHandle> targets = routed.queues();
+        counters.routed += targets.size();
         counters.exchanges.published(message.exchange(), targets.size());
         if (context.vhost().firehose().isOn()) {
             context.vhost().firehose().published(context.tap(channel.number()), message, targets);
@@ -226,10 +228,14 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
      */
     private void returnOrDrop(BasicMethod.Publish method, Message message, boolean isDropped) {
         if (!method.isMandatory()) {
-            counters.droppedUnroutable += isDropped ? 1 : 0;
+            if (isDropped) {
+                counters.droppedUnroutable++;
+                counters.exchanges.unroutable(message.exchange(), false);
+            }
             return;
         }
         counters.returnedUnroutable++;
+        counters.exchanges.unroutable(message.exchange(), true);
         channel.send(
                 new BasicMethod.Return(
                         ReplyCode.NO_ROUTE.code(), ReplyCode.NO_ROUTE.name(), method.exchange(), method.routingKey()),

@@ -33,11 +33,14 @@ public record ChannelStatistics(
         boolean isConfirm,
         Counters counters,
         List<Exchange> exchanges,
+        List<Deliveries> deliveries,
         List<Consumer> consumers) {
 
     /** The counters of the channel since it was opened. */
     public record Counters(
             long published,
+            long publishedForConfirm,
+            long routed,
             long confirmed,
             long returnedUnroutable,
             long droppedUnroutable,
@@ -54,7 +57,18 @@ public record ChannelStatistics(
      *
      * @param publishOut copies that queues received
      */
-    public record Exchange(String exchange, long publishIn, long publishOut) {}
+    public record Exchange(String exchange, long publishIn, long publishOut, long returned, long dropped) {}
+
+    /** What the channel has taken from one queue. */
+    public record Deliveries(
+            String queue,
+            long delivered,
+            long deliveredNoAck,
+            long got,
+            long gotNoAck,
+            long gotEmpty,
+            long acked,
+            long redelivered) {}
 
     /**
      * A consumer of the channel. The statistics of its queue have an entry with the same id, which tells whether it is

@@ -66,7 +66,7 @@ final class ChannelTable {
         }
         Admission.Permit permit =
                 registry.admission().channel(user, context.vhost().name(), context.executor());
-        AmqpChannel channel = new AmqpChannel(number, context, registry.nextSerial());
+        AmqpChannel channel = new AmqpChannel(number, context, registry.nextSerial(), registry.totals());
         channels.put(number, channel);
         permits.put(number, permit);
         registry.channelOpened();
@@ -81,7 +81,7 @@ final class ChannelTable {
     }
 
     private void free(AmqpChannel channel) {
-        registry.channelClosed(context.vhost().name(), channel.exchangeCounts());
+        registry.channelClosed(context.vhost().name(), channel.counters());
         context.events().channelClosed(context, channel.number());
         Admission.Permit permit = permits.remove(channel.number());
         if (permit != null) {

@@ -28,7 +28,9 @@ public final class ConnectionRegistry {
     private final Admission admission;
     private final Intake intake;
     private final LargeBodies bodies;
-    private final Set<OpenConnection> open = ConcurrentHashMap.newKeySet();
+    private final ClientTotals totals = new ClientTotals();
+    private final Map<OpenConnection, ClientTotals.Share> shares = new ConcurrentHashMap<>();
+    private final Set<OpenConnection> open = shares.keySet();
     private final AtomicLong serials = new AtomicLong();
     private final AtomicLong connectionsOpened = new AtomicLong();
     private final AtomicLong connectionsClosed = new AtomicLong();
@@ -56,7 +58,21 @@ public final class ConnectionRegistry {
 
     /** Every open connection. Connections in their handshake are not listed. */
     public CompletionStage<List<ConnectionStatistics>> connections() {
-        return ask(connection -> List.of(connection.statistics()));
+        return ask(connection -> List.of(report(connection)));
+    }
+
+    private ConnectionStatistics report(OpenConnection connection) {
+        ConnectionStatistics statistics = connection.statistics();
+        ClientTotals.Share share = shares.get(connection);
+        if (share != null) {
+            share.update(statistics);
+        }
+        return statistics;
+    }
+
+    /** The sums over all clients, also those that have left. */
+    public ClientTotals totals() {
+        return totals;
     }
 
     /** Every channel of every connection. */
@@ -226,13 +242,14 @@ public final class ConnectionRegistry {
 
     void opened(OpenConnection connection) {
         connectionsOpened.incrementAndGet();
-        open.add(connection);
+        shares.put(connection, totals.newShare());
         events.opened(connection);
     }
 
     void closed(OpenConnection connection) {
         connectionsClosed.incrementAndGet();
-        open.remove(connection);
+        report(connection);
+        shares.remove(connection);
         events.closed(connection);
     }
 
@@ -240,8 +257,9 @@ public final class ConnectionRegistry {
         channelsOpened.incrementAndGet();
     }
 
-    void channelClosed(VhostName vhost, List<ChannelStatistics.Exchange> published) {
-        exchanges.add(vhost, published);
+    void channelClosed(VhostName vhost, ChannelCounters counters) {
+        counters.report();
+        exchanges.add(vhost, counters.exchanges.snapshot());
         channelsClosed.incrementAndGet();
     }
 }

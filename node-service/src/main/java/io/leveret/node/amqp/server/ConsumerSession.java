@@ -47,6 +47,9 @@ final class ConsumerSession extends DeliverySession {
         /** Whether the channel is in transaction mode. */
         boolean isTransactional();
 
+        /** What the channel has taken from this queue. */
+        DeliveryCounts countsOf(QueueHandle queue);
+
         /** Whether the client has as many unsettled deliveries as the channel's prefetch allows. */
         boolean isPrefetchReached();
 
@@ -71,7 +74,7 @@ final class ConsumerSession extends DeliverySession {
             QueueHandle queue,
             SubscriptionOptions options,
             boolean isNoAck) {
-        super(context.executor(), channel::isTransactional);
+        super(context.executor(), channel::isTransactional, channel.countsOf(queue));
         this.channel = channel;
         this.context = context;
         this.channelNumber = channelNumber;

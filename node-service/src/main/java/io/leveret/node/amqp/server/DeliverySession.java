@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * clients settle one by one and in order. Used on the connection's event loop.
  */
 abstract class DeliverySession extends UnackedDeliveries.Source implements Subscriber {
+    final DeliveryCounts counts;
+
     private final SerialExecutor executor;
     private final BooleanSupplier isTransactional;
 
@@ -25,7 +27,8 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
     private long ackTo;
 
     /** @param isTransactional whether the channel is in transaction mode: a commit settles deliveries by their ids */
-    DeliverySession(SerialExecutor executor, BooleanSupplier isTransactional) {
+    DeliverySession(SerialExecutor executor, BooleanSupplier isTransactional, DeliveryCounts counts) {
+        this.counts = counts;
         this.executor = executor;
         this.isTransactional = isTransactional;
     }

@@ -21,6 +21,8 @@ final class ExchangeCounts {
         final String exchange;
         long in;
         long out;
+        long returned;
+        long dropped;
 
         Count(String exchange) {
             this.exchange = exchange;
@@ -40,6 +42,15 @@ final class ExchangeCounts {
         }
     }
 
+    /** A publish has reached no queue. */
+    void unroutable(String exchange, boolean isReturned) {
+        Count count = counts.get(exchange);
+        if (count != null) {
+            count.returned += isReturned ? 1 : 0;
+            count.dropped += isReturned ? 0 : 1;
+        }
+    }
+
     private @Nullable Count find(String exchange) {
         Count known = counts.get(exchange);
         if (known == null && counts.size() < EXCHANGES_MAX) {
@@ -51,7 +62,9 @@ final class ExchangeCounts {
 
     List<ChannelStatistics.Exchange> snapshot() {
         List<ChannelStatistics.Exchange> list = new ArrayList<>(counts.size());
-        counts.values().forEach(each -> list.add(new ChannelStatistics.Exchange(each.exchange, each.in, each.out)));
+        counts.values()
+                .forEach(each -> list.add(
+                        new ChannelStatistics.Exchange(each.exchange, each.in, each.out, each.returned, each.dropped)));
         return list;
     }
 }

@@ -19,9 +19,10 @@ final class GetSession extends DeliverySession {
             SerialExecutor executor,
             BooleanSupplier isTransactional,
             QueueHandle queue,
+            DeliveryCounts counts,
             boolean isNoAck,
             Runnable whenCancelled) {
-        super(executor, isTransactional);
+        super(executor, isTransactional, counts);
         this.queue = queue;
         this.isNoAck = isNoAck;
         this.whenCancelled = whenCancelled;

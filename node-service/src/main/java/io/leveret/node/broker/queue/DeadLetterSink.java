@@ -29,6 +29,9 @@ public interface DeadLetterSink {
      */
     default void settled(RunSet deadLetters, MessageId floor) {}
 
+    /** A message was removed that would be a dead letter, but the queue has no dead-letter exchange. */
+    default void dropped(QueueEvent.Reason why) {}
+
     /** The leadership ends. No further dead letter is sent or settled. */
     default void close() {}
 }

@@ -204,4 +204,9 @@ final class DeadLetters {
         isClosed = true;
         sink.close();
     }
+
+    /** A message has left a queue without a dead-letter exchange. */
+    void dropped(QueueEvent.Reason why) {
+        sink.dropped(why);
+    }
 }

@@ -119,6 +119,7 @@ final class Departures {
             deadLetters.add(epoch, index, why);
         } else {
             settled.add(epoch, index, why);
+            deadLetters.dropped(why);
         }
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The definitions of a new cluster: its names, its vhosts, and a user with permissions in each of them. */
 public final class FirstDefinitions {
     /** Tools that know several clusters tell them apart by this global parameter, as with RabbitMQ. */
-    private static final String CLUSTER_ID = "internal_cluster_id";
+    public static final String CLUSTER_ID = "internal_cluster_id";
 
     private static final String CLUSTER_ID_PREFIX = "rabbitmq-cluster-id-";
 

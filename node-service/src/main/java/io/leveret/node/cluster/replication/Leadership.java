@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
 import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.LeaderSubscription;
 import io.leveret.node.broker.queue.LiveMessage;
@@ -54,6 +55,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final BackfillReader backfill;
     private final PlannedMove plannedMove;
     private final LostBodies lost;
+    private final CommitWatch commits;
 
     /** How fast mirrors are synchronised, by node number. Only {@link #status} uses it. */
     private final Map<Integer, SyncPace> paces = new HashMap<>();
@@ -74,6 +76,12 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         RunSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
+        this.commits = new CommitWatch(context.clock.nanoTime());
+        DeadLetterSink sink = context.deadLetters()
+                .sinkOf(
+                        replica.name(),
+                        new DeadLetterSource(replica.incarnation(), placement.epoch()),
+                        replica.executor());
         this.queue = new QueueLeader(
                 new QueueLeader.Dependencies(
                         replica.executor(),
@@ -83,11 +91,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                         (requests, then) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> then.completed(messages))),
                         context.budget,
-                        context.deadLetters()
-                                .sinkOf(
-                                        replica.name(),
-                                        new DeadLetterSource(replica.incarnation(), placement.epoch()),
-                                        replica.executor()),
+                        // A delayed message leaves as a dead letter does, but is none.
+                        policy.queue().isForDelays() ? sink : context.totals.counting(sink),
                         inherited,
                         beforeStop == null ? Handover.of(state, placement).delivered() : beforeStop,
                         this),
@@ -137,6 +142,16 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         }
     }
 
+    void tick(long nowNanos) {
+        core.tick(nowNanos);
+        backfill.retry();
+        watchCommits(nowNanos);
+    }
+
+    private void watchCommits(long nowNanos) {
+        commits.look(nowNanos, core.committed(), core.state().tailEvents() > 0);
+    }
+
     /** The link to another replica has ended. */
     void disconnected(int node) {
         windows.forget(node);
@@ -152,21 +167,32 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             }
         }
         ReplicaState state = replica.state();
+        long now = context.clock.nanoTime();
+        watchCommits(now);
         return new ReplicationStatus(
-                context.store.localNode(), core.epoch(), state.queue().live().count(), state.tailEvents(), mirrors);
+                context.store.localNode(),
+                core.epoch(),
+                state.queue().live().count(),
+                state.tailEvents(),
+                commits.sinceCommit(now),
+                commits.stall(now),
+                mirrors);
     }
 
     private ReplicationStatus.Mirror mirror(MirrorSession session, NodeName node) {
         long missing = session.missingCount();
         LiveMessages live = replica.state().queue().live();
         long bodyBytes = live.bytes() / Math.max(1, live.count());
+        long events = session.unansweredEvents(replica.state().end());
+        long bytes = windows.unansweredBytes(session);
         if (!session.isSynchronising) {
             paces.remove(session.node());
-            return new ReplicationStatus.Mirror(node, missing, false, 0, 0);
+            return new ReplicationStatus.Mirror(node, missing, false, missing * bodyBytes, 0, events, bytes);
         }
         SyncPace pace = paces.computeIfAbsent(session.node(), key -> new SyncPace());
         long perSecond = pace.look(context.clock.nanoTime(), missing);
-        return new ReplicationStatus.Mirror(node, missing, true, missing * bodyBytes, perSecond * bodyBytes);
+        return new ReplicationStatus.Mirror(
+                node, missing, true, missing * bodyBytes, perSecond * bodyBytes, events, bytes);
     }
 
     /** The node has no majority, or has it again. */
@@ -333,6 +359,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void merged(MessageId id) {
+        context.totals.countMerged();
         queue.merged(id);
     }
 

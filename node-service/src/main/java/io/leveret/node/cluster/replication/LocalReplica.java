@@ -386,8 +386,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 takePart(placement);
             }
         } else if (leadership != null) {
-            leadership.core().tick(nowNanos);
-            leadership.backfill().retry();
+            leadership.tick(nowNanos);
             parts.batchEnd().plan();
         } else if (mirroring != null) {
             mirroring.core().tick();

@@ -326,6 +326,24 @@ public final class LocalReplicas {
                 : CompletableFuture.supplyAsync(replica::status, replica.executor());
     }
 
+    /** Reads all replicas of this node, each in a task of its own. One that fails to answer is left out. Any thread. */
+    public CompletionStage<List<ReplicaReading>> readings() {
+        List<CompletableFuture<ReplicaReading>> asked = new ArrayList<>();
+        for (LocalReplica each : replicas.all()) {
+            asked.add(CompletableFuture.supplyAsync(() -> ReplicaReading.of(each), each.executor()));
+        }
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .handle((nothing, fault) -> asked.stream()
+                        .filter(each -> !each.isCompletedExceptionally())
+                        .map(CompletableFuture::join)
+                        .toList());
+    }
+
+    /** The sums over all leaderships of this node. Any thread. */
+    public LeaderTotals totals() {
+        return context.totals;
+    }
+
     private @Nullable LocalReplica find(QueueName name) {
         QueuePlacement placement = store.cluster().placement(name);
         return placement == null ? null : replicas.find(placement.incarnation());

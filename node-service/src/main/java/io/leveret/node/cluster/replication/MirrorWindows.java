@@ -66,6 +66,12 @@ final class MirrorWindows {
         window.isFull |= window.bytes > UnansweredBytes.allowed(all);
     }
 
+    /** The size of the events that the mirror has not answered. */
+    long unansweredBytes(MirrorSession session) {
+        Window window = windows.get(session.node());
+        return window == null ? 0 : window.bytes;
+    }
+
     /** Whether the mirror gets nothing more in this session. */
     boolean isFull(MirrorSession session) {
         Window window = windows.get(session.node());

@@ -20,6 +20,7 @@ final class ReplicaContext {
     final BodyRescue rescue;
     final RebuildRequests rebuilds;
     final FaultHistory faults;
+    final LeaderTotals totals = new LeaderTotals();
     final LostMessages lost = new LostMessages();
     final DeliveredAtStop deliveredAtStop = new DeliveredAtStop();
     final UnansweredBytes unanswered = new UnansweredBytes();

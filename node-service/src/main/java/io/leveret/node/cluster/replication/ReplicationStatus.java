@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -8,9 +9,18 @@ import java.util.List;
  *
  * @param held how many messages the leader has
  * @param uncommitted how many events some needed replica has not received yet
+ * @param sinceCommit the time since the last commit, or since the leadership began
+ * @param stall for how long events have waited without any commit
  * @param mirrors the mirrors with a session
  */
-public record ReplicationStatus(NodeName leader, long epoch, long held, int uncommitted, List<Mirror> mirrors) {
+public record ReplicationStatus(
+        NodeName leader,
+        long epoch,
+        long held,
+        int uncommitted,
+        Duration sinceCommit,
+        Duration stall,
+        List<Mirror> mirrors) {
     /**
      * The state of one mirror.
      *
@@ -18,6 +28,15 @@ public record ReplicationStatus(NodeName leader, long epoch, long held, int unco
      * @param isSynchronising whether the leader is sending them
      * @param bytesLeft the size of their bodies, estimated by the average of the queue
      * @param bytesPerSecond the speed of sending since the status was asked for last
+     * @param unansweredEvents events that it was sent and has not acknowledged
+     * @param unansweredBytes their size
      */
-    public record Mirror(NodeName node, long missing, boolean isSynchronising, long bytesLeft, long bytesPerSecond) {}
+    public record Mirror(
+            NodeName node,
+            long missing,
+            boolean isSynchronising,
+            long bytesLeft,
+            long bytesPerSecond,
+            long unansweredEvents,
+            long unansweredBytes) {}
 }

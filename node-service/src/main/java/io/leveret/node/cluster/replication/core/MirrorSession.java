@@ -92,6 +92,15 @@ public final class MirrorSession {
         return stage != Stage.MERGING;
     }
 
+    /** How many events the mirror was sent and has not answered, of the epoch in which the log ends. */
+    public long unansweredEvents(MessageId end) {
+        MessageId has = received.compareTo(limit) > 0 ? received : limit;
+        if (!isStreaming() || has.compareTo(end) >= 0) {
+            return 0;
+        }
+        return has.epoch() == end.epoch() ? end.index() - has.index() : end.index();
+    }
+
     /** How many messages the mirror lacks. */
     public long missingCount() {
         return missing.size();

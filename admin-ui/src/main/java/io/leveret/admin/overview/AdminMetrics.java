@@ -1,0 +1,29 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.security.OpenToAll;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * The metrics of the admin's own process for Prometheus. They need no login, so they say nothing about the cluster:
+ * each node serves its own.
+ */
+@RestController
+class AdminMetrics {
+    private static final MediaType TEXT_FORMAT = MediaType.parseMediaType("text/plain; version=0.0.4; charset=utf-8");
+
+    private final PrometheusMeterRegistry meters;
+
+    AdminMetrics(PrometheusMeterRegistry meters) {
+        this.meters = meters;
+    }
+
+    @OpenToAll
+    @GetMapping("/metrics")
+    ResponseEntity<String> metrics() {
+        return ResponseEntity.ok().contentType(TEXT_FORMAT).body(meters.scrape());
+    }
+}

@@ -1,0 +1,103 @@
+package io.leveret.node.prometheus;
+
+import io.leveret.node.runtime.Interruption;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests of Prometheus, in any state of the broker. Any thread. */
+final class MetricsServlet extends HttpServlet {
+    /** Prometheus gives up after 10 seconds, and should hear the reason before. */
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(8);
+
+    private final MetricsEndpoint endpoint;
+    private final Supplier<Optional<BrokerMetrics>> running;
+    private final PrometheusMeterRegistry meters;
+
+    MetricsServlet(
+            MetricsEndpoint endpoint, Supplier<Optional<BrokerMetrics>> running, PrometheusMeterRegistry meters) {
+        this.endpoint = endpoint;
+        this.running = running;
+        this.meters = meters;
+    }
+
+    @Override
+    protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        response.setContentType(PrometheusTextFormatWriter.CONTENT_TYPE);
+        Selection selection;
+        try {
+            selection = selection(request);
+        } catch (IllegalArgumentException e) {
+            refuse(response, HttpServletResponse.SC_BAD_REQUEST, String.valueOf(e.getMessage()));
+            return;
+        }
+        if (selection == null) {
+            refuse(
+                    response,
+                    HttpServletResponse.SC_NOT_FOUND,
+                    "ask for %1$s, %1$s/per-object or %1$s/detailed".formatted(endpoint.path()));
+            return;
+        }
+        try {
+            answer(selection, new Exposition(selection, response.getOutputStream()));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            refuse(
+                    response,
+                    HttpServletResponse.SC_SERVICE_UNAVAILABLE,
+                    "the broker is stopping, or too busy to answer: " + e);
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            refuse(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "this node is stopping");
+        }
+    }
+
+    private void answer(Selection selection, Exposition out)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        BrokerMetrics broker = running.get().orElse(null);
+        if (broker != null) {
+            broker.write(broker.scrape(selection, ANSWER_WITHIN), selection, out);
+        }
+        out.general().flag("leveret_node_running", "0 while the broker is stopped or waits to start", broker != null);
+        if (!selection.isDetailed()) {
+            out.write(meters.getPrometheusRegistry().scrape());
+        }
+    }
+
+    private @Nullable Selection selection(HttpServletRequest request) {
+        String path = request.getRequestURI();
+        if (!path.startsWith(endpoint.path())) {
+            return null;
+        }
+        return switch (path.substring(endpoint.path().length())) {
+            case "", "/" -> endpoint.isPerObject() ? Selection.PER_OBJECT : Selection.SUMS;
+            case "/per-object" -> Selection.PER_OBJECT;
+            case "/detailed" -> Selection.detailed(values(request, "family"), values(request, "vhost"));
+            default -> null;
+        };
+    }
+
+    private static List<String> values(HttpServletRequest request, String name) {
+        String[] values = request.getParameterValues(name);
+        return values == null ? List.of() : List.of(values);
+    }
+
+    private static void refuse(HttpServletResponse response, int status, String reason) throws IOException {
+        response.setStatus(status);
+        response.getOutputStream().write((reason + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+}

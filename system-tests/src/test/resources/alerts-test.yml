@@ -1,0 +1,43 @@
+# For "promtool test rules": the alerts that join several series.
+rule_files: [../../../../deploy/prometheus/alerts.yml]
+tests:
+  - name: a node dies, and each alert fires once although two nodes see it
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mq",instance="a"}', values: 1 0x10}
+      - {series: 'leveret_node_running{job="mq",instance="a"}', values: 1 stale}
+      - {series: 'leveret_cluster_nodes{job="mq",instance="b"}', values: 3x11}
+      - {series: 'leveret_cluster_nodes{job="mq",instance="c"}', values: 3x11}
+      - {series: 'leveret_cluster_nodes_up{job="mq",instance="b"}', values: 3 2x10}
+      - {series: 'leveret_cluster_nodes_up{job="mq",instance="c"}', values: 3 2x10}
+      - {series: 'leveret_cluster_queues_leaderless{job="mq",instance="b"}', values: 0 4x10}
+      - {series: 'leveret_cluster_queues_leaderless{job="mq",instance="c"}', values: 0 4x10}
+      - {series: 'leveret_promotions_total{job="mq",instance="b",kind="unclean"}', values: 0 1x10}
+      - {series: 'leveret_promotions_total{job="mq",instance="c",kind="clean"}', values: 0 1x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretNodeUnreachable"}', value: 1}
+          - {labels: '{alertname="LeveretNodeDown"}', value: 1}
+          - {labels: '{alertname="LeveretQueuesLeaderless"}', value: 1}
+          - {labels: '{alertname="LeveretLossyPromotion"}', value: 1}
+  - name: a node waits for its cluster
+    interval: 1m
+    input_series:
+      - {series: 'leveret_node_running{job="mq",instance="a"}', values: 0x11}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretNodeNotServing"}', value: 1}
+  - name: a standby that waits, and another program that is down, are no faults
+    interval: 1m
+    input_series:
+      - {series: 'leveret_node_running{job="mq",instance="a"}', values: 0x11}
+      - {series: 'leveret_cluster_nodes{job="mq",instance="b"}', values: 1x11}
+      - {series: 'up{job="other",instance="x"}', values: 0x11}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
