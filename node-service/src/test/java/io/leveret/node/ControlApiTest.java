@@ -104,7 +104,7 @@ class ControlApiTest {
                 node.ask(
                         "PUT",
                         "/operator-policies/%2F/o",
-                        "{\"pattern\":\"^o\",\"definition\":{\"ha-mode\":\"all\"}}"));
+                        "{\"pattern\":\"^o\",\"definition\":{\"queue-mode\":\"lazy\"}}"));
         expect(200, "\"matched\":", node.get("/policies/usage"));
         expect(
                 200,

@@ -20,6 +20,7 @@ final class PolicyHints {
             PolicyKeys.HA_MIN_IN_SYNC,
             PolicyKeys.MESSAGE_TTL,
             PolicyKeys.EXPIRES,
+            PolicyKeys.CONSUMER_TIMEOUT,
             PolicyKeys.MAX_LENGTH,
             PolicyKeys.MAX_LENGTH_BYTES);
 
@@ -28,6 +29,7 @@ final class PolicyHints {
             List.of(
                     key("Message TTL", PolicyKeys.MESSAGE_TTL),
                     key("Expires", PolicyKeys.EXPIRES),
+                    key("Consumer timeout", PolicyKeys.CONSUMER_TIMEOUT),
                     key("Max length", PolicyKeys.MAX_LENGTH),
                     key("Max length bytes", PolicyKeys.MAX_LENGTH_BYTES),
                     key("Overflow behaviour", PolicyKeys.OVERFLOW),
@@ -62,7 +64,8 @@ final class PolicyHints {
 
     private static final List<Group> OPERATOR = List.of(new Group(
             "Queues",
-            QUEUES.hints().stream()
+            ALL.stream()
+                    .flatMap(group -> group.hints().stream())
                     .filter(hint -> PolicyKeys.OPERATOR.contains(hint.adds().replace("=", "")))
                     .toList()));
 

@@ -35,7 +35,7 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
     }
 
     public boolean matchesNothing() {
-        return usage != null && usage.matched() == 0 && policy.applyTo().equals("queues");
+        return usage != null && usage.matched() == 0 && policy.applyTo().endsWith("queues");
     }
 
     /** Whether the policy matches queues, but another policy applies to all of them. */

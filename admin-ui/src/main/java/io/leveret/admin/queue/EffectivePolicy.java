@@ -2,6 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.web.Json;
 import io.leveret.admin.web.Paths;
+import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueView;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class EffectivePolicy {
     /** Keys for which the smaller of argument and policy applies. For other keys the argument applies. */
     private static final Set<String> SMALLER_WINS =
-            Set.of("message-ttl", "expires", "max-length", "max-length-bytes", "delivery-limit");
+            Set.of("message-ttl", "expires", "max-length", "max-length-bytes", "delivery-limit", "consumer-timeout");
 
     private static final String ARGUMENT = "x-";
 
@@ -81,7 +82,7 @@ final class EffectivePolicy {
                 argument == null ? "" : "the queue's argument asks for " + text(argument) + "; the smaller applies";
         if (operator != null && byOperator != null && Json.text(byOperator).equals(Json.text(value))) {
             if (byPolicy != null && !Json.text(byPolicy).equals(Json.text(value))) {
-                why = "the policy asks for " + text(byPolicy) + "; the smaller applies";
+                why = "the policy asks for " + text(byPolicy) + operatorRule(key);
             }
             return new Row(
                     key,
@@ -94,7 +95,7 @@ final class EffectivePolicy {
             return new Row(key, text(value), "policy", "", why);
         }
         if (byOperator != null) {
-            why = "the operator policy allows " + text(byOperator) + "; the smaller applies";
+            why = "the operator policy allows " + text(byOperator) + operatorRule(key);
         }
         return new Row(
                 key,
@@ -102,6 +103,13 @@ final class EffectivePolicy {
                 "policy " + policy.name(),
                 Paths.editPolicy("policies", policy.vhost(), policy.name()),
                 why);
+    }
+
+    private static String operatorRule(String key) {
+        if (key.equals(PolicyKeys.HA_MODE) || key.equals(PolicyKeys.HA_PARAMS)) {
+            return "; the one with more copies applies";
+        }
+        return PolicyKeys.LIMITS.contains(key) ? "; the smaller applies" : "; the operator policy has precedence";
     }
 
     private static String text(@Nullable Object value) {

@@ -113,7 +113,7 @@ class PolicyFormTest {
     void anOperatorPolicyAcceptsOnlyItsKeys() {
         assertThat(form(row("max-length", "5", "Number")).checked(true).isFaulty())
                 .isFalse();
-        assertThat(form(row("ha-mode", "all", "String")).checked(true).isFaulty())
+        assertThat(form(row("queue-mode", "lazy", "String")).checked(true).isFaulty())
                 .isTrue();
     }
 

@@ -307,8 +307,7 @@ final class PolicyResource {
             List<QueueDefinition> applied = new ArrayList<>();
             Map<String, Tie> ties = new TreeMap<>();
             for (QueueDefinition queue : queues) {
-                List<PolicyDefinition> matching =
-                        matcher.matchingQueue(queue.name().value());
+                List<PolicyDefinition> matching = matcher.matchingQueue(queue);
                 if (matching.stream().noneMatch(each -> each.name().equals(policy.name()))) {
                     continue;
                 }

@@ -7,7 +7,11 @@ import java.util.Optional;
 public enum ApplyTo {
     ALL("all"),
     QUEUES("queues"),
-    EXCHANGES("exchanges");
+    EXCHANGES("exchanges"),
+    CLASSIC_QUEUES("classic_queues"),
+    QUORUM_QUEUES("quorum_queues"),
+    /** There are no streams, so such a policy is kept and applies to nothing. */
+    STREAMS("streams");
 
     private final String word;
 
@@ -25,11 +29,15 @@ public enum ApplyTo {
         return Arrays.stream(values()).filter(kind -> kind.word.equals(word)).findFirst();
     }
 
-    public boolean coversQueues() {
-        return this != EXCHANGES;
+    public boolean coversClassicQueues() {
+        return this == ALL || this == QUEUES || this == CLASSIC_QUEUES;
+    }
+
+    public boolean coversQuorumQueues() {
+        return this == ALL || this == QUEUES || this == QUORUM_QUEUES;
     }
 
     public boolean coversExchanges() {
-        return this != QUEUES;
+        return this == ALL || this == EXCHANGES;
     }
 }

@@ -1,6 +1,8 @@
 package io.leveret.model.definition;
 
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The keys that a policy may have. */
 public final class PolicyKeys {
@@ -22,6 +24,7 @@ public final class PolicyKeys {
     public static final String MAX_IN_MEMORY_LENGTH = "max-in-memory-length";
     public static final String MAX_IN_MEMORY_BYTES = "max-in-memory-bytes";
     public static final String DELIVERY_LIMIT = "delivery-limit";
+    public static final String CONSUMER_TIMEOUT = "consumer-timeout";
     public static final String OVERFLOW = "overflow";
     public static final String QUEUE_MODE = "queue-mode";
     public static final String QUEUE_VERSION = "queue-version";
@@ -35,14 +38,15 @@ public final class PolicyKeys {
 
     public static final String MAX_AGE = "max-age";
     public static final String STREAM_MAX_SEGMENT_SIZE_BYTES = "stream-max-segment-size-bytes";
+    public static final String STREAM_FILTER_SIZE_BYTES = "stream-filter-size-bytes";
     public static final String INITIAL_CLUSTER_SIZE = "initial-cluster-size";
     public static final String TARGET_GROUP_SIZE = "target-group-size";
     public static final String FEDERATION_UPSTREAM = "federation-upstream";
     public static final String FEDERATION_UPSTREAM_SET = "federation-upstream-set";
     public static final String FEDERATION_UPSTREAM_PATTERN = "federation-upstream-pattern";
 
-    /** The only keys that an operator policy may have. */
-    public static final Set<String> OPERATOR = Set.of(
+    /** Of these keys the lower value counts, when a policy and an operator policy have one. */
+    public static final Set<String> LIMITS = Set.of(
             EXPIRES,
             MESSAGE_TTL,
             MAX_LENGTH,
@@ -51,10 +55,17 @@ public final class PolicyKeys {
             MAX_IN_MEMORY_BYTES,
             DELIVERY_LIMIT);
 
+    /** The only keys that an operator policy may have. */
+    public static final Set<String> OPERATOR = Stream.concat(
+                    LIMITS.stream(),
+                    Stream.of(HA_MODE, HA_PARAMS, HA_SYNC_MODE, OVERFLOW, QUEUE_VERSION, TARGET_GROUP_SIZE))
+            .collect(Collectors.toUnmodifiableSet());
+
     /** Keys for quorum queues and streams. A policy with one of these does not match any classic queue. */
     public static final Set<String> NOT_FOR_CLASSIC_QUEUES = Set.of(
             MAX_AGE,
             STREAM_MAX_SEGMENT_SIZE_BYTES,
+            STREAM_FILTER_SIZE_BYTES,
             QUEUE_LEADER_LOCATOR,
             INITIAL_CLUSTER_SIZE,
             DELIVERY_LIMIT,

@@ -86,7 +86,7 @@ public final class PolicyValidation {
         known.keySet().retainAll(PolicyKeys.OPERATOR);
         Map<String, Object> unknown = new TreeMap<>(definition);
         unknown.keySet().removeAll(PolicyKeys.OPERATOR);
-        return checkGroup(known, GENERAL).or(() -> unrecognised(unknown));
+        return checkGroup(known, GENERAL).or(() -> checkMirroring(known)).or(() -> unrecognised(unknown));
     }
 
     private static Optional<String> unrecognised(Map<String, Object> left) {
@@ -218,6 +218,8 @@ public final class PolicyValidation {
                         " is not a valid queue leader locator value"));
         checks.put(PolicyKeys.MAX_AGE, suffix(isText(), " is not a valid max age"));
         checks.put(PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, suffix(isIntegerFrom(0), " is not a valid segment size"));
+        checks.put(PolicyKeys.STREAM_FILTER_SIZE_BYTES, suffix(isIntegerFrom(0), " is not a valid filter size"));
+        checks.put(PolicyKeys.CONSUMER_TIMEOUT, suffix(isIntegerFrom(0), " is not a valid consumer timeout"));
         checks.put(PolicyKeys.INITIAL_CLUSTER_SIZE, suffix(isIntegerFrom(1), " is not a valid cluster size"));
         checks.put(PolicyKeys.TARGET_GROUP_SIZE, suffix(isIntegerFrom(0), " is not a valid target group size"));
         return checks;

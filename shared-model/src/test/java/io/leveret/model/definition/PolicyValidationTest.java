@@ -37,8 +37,7 @@ class PolicyValidationTest {
         assertThat(fault("foo", "bar")).isEqualTo("[{<<\"foo\">>,<<\"bar\">>}] are not recognised policy settings");
         assertThat(fault("foo", "bar", "ha-mode", "all"))
                 .isEqualTo("[{<<\"foo\">>,<<\"bar\">>}] are not recognised policy settings");
-        assertThat(fault("consumer-timeout", -1L))
-                .isEqualTo("[{<<\"consumer-timeout\">>,-1}] are not recognised policy settings");
+        assertThat(fault("consumer-timeout", -1L)).isEqualTo("-1 is not a valid consumer timeout");
         assertThat(fault("foo", map("a", List.of(1L, true)), "goo", null))
                 .isEqualTo("[{<<\"foo\">>,#{<<\"a\">> => [1,true]}},{<<\"goo\">>,null}]"
                         + " are not recognised policy settings");
@@ -157,13 +156,14 @@ class PolicyValidationTest {
     }
 
     @Test
-    void operatorPoliciesMayOnlyLimit() {
-        assertThat(PolicyValidation.checkOperatorDefinition(map("ha-mode", "all")))
-                .contains("[{<<\"ha-mode\">>,<<\"all\">>}] are not recognised policy settings");
+    void operatorPoliciesMayOnlyLimitAndMirror() {
         assertThat(PolicyValidation.checkOperatorDefinition(
-                        map("max-length", 1L, "target-group-size", 1L, "overflow", "drop-head")))
-                .contains("[{<<\"overflow\">>,<<\"drop-head\">>},{<<\"target-group-size\">>,1}]"
-                        + " are not recognised policy settings");
+                        map("ha-mode", "all", "overflow", "drop-head", "queue-version", 2L)))
+                .isEmpty();
+        assertThat(PolicyValidation.checkOperatorDefinition(map("ha-mode", "exactly")))
+                .contains("ha-mode=\"exactly\" takes an integer, none given");
+        assertThat(PolicyValidation.checkOperatorDefinition(map("max-length", 1L, "queue-mode", "lazy")))
+                .contains("[{<<\"queue-mode\">>,<<\"lazy\">>}] are not recognised policy settings");
         assertThat(PolicyValidation.checkOperatorDefinition(map("max-length", -1L)))
                 .contains("-1 is not a valid maximum length");
         assertThat(PolicyValidation.checkOperatorDefinition(map())).contains("no policy provided");
@@ -193,7 +193,7 @@ class PolicyValidationTest {
                 .hasValueSatisfying(text -> assertThat(text).contains("missing )"));
         assertThat(PolicyValidation.checkOperator(bad)).isPresent();
         assertThat(PolicyValidation.check(policy("^a", map("ha-mode", "all")))).isEmpty();
-        assertThat(PolicyValidation.checkOperator(policy("^a", map("ha-mode", "all"))))
+        assertThat(PolicyValidation.checkOperator(policy("^a", map("queue-mode", "lazy"))))
                 .isPresent();
         assertThat(PolicyValidation.refusal("no policy provided"))
                 .isEqualTo("Validation failed\n\nno policy provided\n");

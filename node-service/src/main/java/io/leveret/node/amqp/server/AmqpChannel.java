@@ -309,8 +309,9 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
     }
 
     /** Closes the channel when a delivery has been unsettled for longer than the timeout. */
-    void checkTimeout(long timeoutMillis) {
-        if (state == State.OPEN && consumers.isOverdue(timeoutMillis)) {
+    void checkTimeout(long usualMillis) {
+        long timeoutMillis = state == State.OPEN ? consumers.timeouts().exceededMillis(usualMillis) : 0;
+        if (timeoutMillis > 0) {
             currentId = 0; // the error was not caused by a method of the client
             fail(AmqpException.channel(
                     ReplyCode.PRECONDITION_FAILED,

@@ -43,8 +43,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
     private final ChannelPrefetch all;
 
     private int prefetch;
-    /** Created when a delivery is first found unsettled: many channels never need it. */
-    private @Nullable SettleTimeout timeout;
+    private final ChannelTimeouts timeouts;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable HeldSettlements transaction;
@@ -59,6 +58,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
         this.channel = channel;
         this.context = context;
         this.counters = counters;
+        timeouts = new ChannelTimeouts(context, unacked);
         replies = new DirectReplies(this::deliverReply, context);
         all = new ChannelPrefetch(context.executor(), consumers.values());
     }
@@ -387,7 +387,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
     private Set<DeliverySession> sessions() {
         Set<DeliverySession> sessions = new LinkedHashSet<>(consumers.values());
         sessions.addAll(gets.values());
-        unacked.forEachSource(sessions::add);
+        sessions.addAll(unacked.oldestBySource().keySet());
         return sessions;
     }
 
@@ -428,13 +428,8 @@ final class ChannelConsumers implements ConsumerSession.Host {
         sessions.forEach(DeliverySession::close);
     }
 
-    /** Whether a delivery has been unsettled for longer than the timeout. */
-    boolean isOverdue(long timeoutMillis) {
-        long oldest = unacked.oldest();
-        if (timeout == null && oldest != 0) {
-            timeout = new SettleTimeout(timeoutMillis);
-        }
-        return timeout != null && timeout.isOverdue(context.clock().nanoTime(), oldest, unacked.nextTag());
+    ChannelTimeouts timeouts() {
+        return timeouts;
     }
 
     int unacked() {

@@ -21,7 +21,7 @@ final class ChannelTable {
     private final ConnectionContext context;
     private final UserName user;
     private final int max;
-    /** 0: deliveries may stay unsettled for ever. */
+    /** For queues without a timeout of their own. 0: deliveries may stay unsettled for ever. */
     private final long settleTimeoutMillis;
 
     private final IntObjectHashMap<AmqpChannel> channels = new IntObjectHashMap<>();
@@ -91,8 +91,8 @@ final class ChannelTable {
 
     /** One timer serves all channels. It runs only while there is one. */
     private void scheduleTimeouts() {
-        if (settleTimeoutMillis > 0 && timer == null && !channels.isEmpty()) {
-            timer = context.executor().schedule(this::checkTimeouts, SettleTimeout.intervalNanos(settleTimeoutMillis));
+        if (timer == null && !channels.isEmpty()) {
+            timer = context.executor().schedule(this::checkTimeouts, ChannelTimeouts.checkNanos(settleTimeoutMillis));
         }
     }
 

@@ -1,21 +1,23 @@
 package io.leveret.node.amqp.server;
 
 /**
- * Finds out whether a delivery of a channel has been unsettled for longer than the timeout. Pure; {@link #isOverdue} is
- * called every {@link #intervalNanos}, and notices the timeout up to two intervals late, never early.
+ * Finds out whether a delivery from one queue has been unsettled for longer than the timeout. Pure; {@link #isOverdue} is
+ * called at least every {@link #intervalNanos}, and notices the timeout never early, and at most one interval and two
+ * calls late.
  *
- * <p>Deliveries have no time of their own. Each call records the next delivery tag with the time. The oldest unsettled
+ * <p>Deliveries have no time of their own. One call in an interval records the next delivery tag with the time.
+ * The oldest unsettled
  * delivery is overdue when its tag is lower than a recorded one that is older than the timeout.
  */
 final class SettleTimeout {
-    /** Calls per timeout: one a minute with the default of half an hour. */
+    /** Marks per timeout: one a minute with the default of half an hour. */
     private static final int INTERVALS = 30;
 
     private static final long INTERVAL_NANOS_MIN = 10_000_000;
     /** Enough for the marks that are younger than the timeout, and an older one. */
     private static final int MARKS_MAX = INTERVALS + 2;
 
-    private final long timeoutNanos;
+    private final long timeoutMillis;
     private final long[] tags = new long[MARKS_MAX];
     private final long[] times = new long[MARKS_MAX];
     private int first;
@@ -23,14 +25,18 @@ final class SettleTimeout {
 
     /** @param timeoutMillis 1 or more */
     SettleTimeout(long timeoutMillis) {
-        this.timeoutNanos = nanos(timeoutMillis);
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    long millis() {
+        return timeoutMillis;
     }
 
     private static long nanos(long millis) {
         return Math.min(millis, Long.MAX_VALUE / 4_000_000) * 1_000_000;
     }
 
-    /** The time between two calls of {@link #isOverdue}. */
+    /** The longest time between two calls of {@link #isOverdue}. */
     static long intervalNanos(long timeoutMillis) {
         return Math.max(INTERVAL_NANOS_MIN, nanos(timeoutMillis) / INTERVALS);
     }
@@ -49,10 +55,12 @@ final class SettleTimeout {
         if (oldest == 0) {
             return false;
         }
-        if (count > 0 && nowNanos - times[first] >= timeoutNanos) {
+        if (count > 0 && nowNanos - times[first] >= nanos(timeoutMillis)) {
             return true;
         }
-        if (count < MARKS_MAX) {
+        boolean isMarkDue =
+                count == 0 || nowNanos - times[(first + count - 1) % MARKS_MAX] >= intervalNanos(timeoutMillis);
+        if (isMarkDue && count < MARKS_MAX) {
             int slot = (first + count++) % MARKS_MAX;
             tags[slot] = next;
             times[slot] = nowNanos;

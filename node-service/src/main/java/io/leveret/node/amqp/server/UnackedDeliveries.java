@@ -2,10 +2,10 @@ package io.leveret.node.amqp.server;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,15 +66,17 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         return next;
     }
 
-    /** The lowest unsettled tag; 0 when there is none. */
-    long oldest() {
-        if (!old.isEmpty()) {
-            return old.firstKey();
+    /** The lowest unsettled tag of each source that has one. */
+    Map<S, Long> oldestBySource() {
+        Map<S, Long> oldest = new LinkedHashMap<>();
+        old.forEach((tag, each) -> oldest.putIfAbsent(each.source, tag));
+        for (long tag = first; tag < next && inRing > 0; tag++) {
+            S source = at(tag);
+            if (source != null && !oldest.containsKey(source)) {
+                oldest.put(source, tag);
+            }
         }
-        while (inRing > 0 && sources[slot(first)] == null) {
-            first++;
-        }
-        return inRing > 0 ? first : 0;
+        return oldest;
     }
 
     int size() {
@@ -130,17 +132,6 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
             }
         }
         return before - size();
-    }
-
-    /** Visits the source of each delivery. Most sources are visited many times. */
-    void forEachSource(Consumer<S> visitor) {
-        old.values().forEach(each -> visitor.accept(each.source));
-        for (long tag = first; tag < next && inRing > 0; tag++) {
-            S source = at(tag);
-            if (source != null) {
-                visitor.accept(source);
-            }
-        }
     }
 
     @SuppressWarnings("unchecked") // only add() and restore() fill the array

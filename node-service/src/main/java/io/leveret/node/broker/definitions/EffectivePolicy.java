@@ -7,7 +7,6 @@ import io.leveret.model.definition.PolicyKeys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,6 @@ public record EffectivePolicy(
     /** No policy applies. */
     public static final EffectivePolicy NONE = new EffectivePolicy(null, null, Map.of(), null);
 
-    private static final Set<String> SMALLER = PolicyKeys.OPERATOR;
-
     /** Merges a policy and an operator policy. Either may be missing. */
     public static EffectivePolicy merge(@Nullable PolicyDefinition policy, @Nullable PolicyDefinition operatorPolicy) {
         if (policy == null && operatorPolicy == null) {
@@ -43,6 +40,9 @@ public record EffectivePolicy(
         }
         if (operatorPolicy != null) {
             operatorPolicy.definition().forEach((key, value) -> merged.merge(key, value, rule(key)));
+            if ("all".equals(merged.get(PolicyKeys.HA_MODE))) {
+                merged.remove(PolicyKeys.HA_PARAMS); // they belong to the mode that has lost
+            }
         }
         return new EffectivePolicy(
                 policy == null ? null : policy.name(),
@@ -53,7 +53,7 @@ public record EffectivePolicy(
 
     /** The function that merges the values of a key. Its arguments are the policy's value and the operator policy's. */
     private static BinaryOperator<Object> rule(String key) {
-        if (SMALLER.contains(key)) {
+        if (PolicyKeys.LIMITS.contains(key)) {
             return (user, operator) -> user instanceof Number a && operator instanceof Number b
                     ? (a.longValue() <= b.longValue() ? user : operator)
                     : operator;

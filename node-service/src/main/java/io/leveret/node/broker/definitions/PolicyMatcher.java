@@ -47,8 +47,7 @@ public final class PolicyMatcher {
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue));
         }
         if (queue.isQuorum()) {
-            EffectivePolicy effective =
-                    effective(queue.name().value(), row -> row.policy.applyTo().coversQueues());
+            EffectivePolicy effective = effective(queue.name().value(), Row::isForQuorumQueues);
             return new EffectivePolicy(
                     effective.policy(),
                     effective.operatorPolicy(),
@@ -63,7 +62,7 @@ public final class PolicyMatcher {
 
     /** The policy for a queue of this name that is not exclusive. */
     public EffectivePolicy forQueue(String queue) {
-        return effective(queue, row -> row.policy.applyTo().coversQueues() && row.isForQueues);
+        return effective(queue, Row::isForClassicQueues);
     }
 
     /** The policy for an exchange. */
@@ -71,10 +70,14 @@ public final class PolicyMatcher {
         return effective(exchange, row -> row.policy.applyTo().coversExchanges());
     }
 
-    /** All policies that match a queue of this name. The first one applies. */
-    public List<PolicyDefinition> matchingQueue(String queue) {
+    /** All policies that match a queue. The first one applies. */
+    public List<PolicyDefinition> matchingQueue(QueueDefinition queue) {
+        if (DelayQueue.isOne(queue)) {
+            return List.of();
+        }
         return policies.stream()
-                .filter(row -> row.policy.applyTo().coversQueues() && row.isForQueues && row.pattern.isIn(queue))
+                .filter(queue.isQuorum() ? Row::isForQuorumQueues : Row::isForClassicQueues)
+                .filter(row -> row.pattern.isIn(queue.name().value()))
                 .map(Row::policy)
                 .toList();
     }
@@ -98,9 +101,9 @@ public final class PolicyMatcher {
         List<Row> rows = new ArrayList<>();
         for (PolicyDefinition policy : policies.stream().sorted(BEST_FIRST).toList()) {
             try {
-                boolean isForQueues =
-                        policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
-                rows.add(new Row(policy, BoundedPattern.compile(policy.pattern()), isForQueues));
+                boolean isForClassicQueues = policy.applyTo().coversClassicQueues()
+                        && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
+                rows.add(new Row(policy, BoundedPattern.compile(policy.pattern()), isForClassicQueues));
             } catch (IllegalArgumentException e) {
                 // The pattern is invalid here, and was valid in another version. It matches nothing.
                 continue;
@@ -115,5 +118,9 @@ public final class PolicyMatcher {
     }
 
     /** A policy with its compiled pattern. */
-    private record Row(PolicyDefinition policy, BoundedPattern pattern, boolean isForQueues) {}
+    private record Row(PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues) {
+        boolean isForQuorumQueues() {
+            return policy.applyTo().coversQuorumQueues();
+        }
+    }
 }

@@ -92,11 +92,16 @@ final class QueueArguments {
             return Optional.empty(); // the type itself is wrong
         }
         return arguments.keySet().stream()
-                .filter((isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES)::contains)
+                .filter(notFor(isQuorum)::contains)
                 .sorted()
                 .findFirst()
                 .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type rabbit_"
                         + (isQuorum ? "quorum" : "classic") + "_queue");
+    }
+
+    /** The arguments that only other types of queues have. */
+    static Set<String> notFor(boolean isQuorum) {
+        return isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES;
     }
 
     private static Map<String, Rule> rules() {
@@ -121,10 +126,8 @@ final class QueueArguments {
                         .or(() -> List.of("at-most-once", "at-least-once").contains(value)
                                 ? Optional.empty()
                                 : Optional.of("invalid_dlx_strategy")));
-        rules.put("x-max-length", numberUpTo(Long.MAX_VALUE, ""));
-        rules.put("x-max-length-bytes", numberUpTo(Long.MAX_VALUE, ""));
-        rules.put("x-max-in-memory-length", numberUpTo(Long.MAX_VALUE, ""));
-        rules.put("x-max-in-memory-bytes", numberUpTo(Long.MAX_VALUE, ""));
+        List.of("x-max-length", "x-max-length-bytes", "x-max-in-memory-length", "x-max-in-memory-bytes")
+                .forEach(name -> rules.put(name, numberUpTo(Long.MAX_VALUE, "")));
         rules.put("x-max-priority", numberUpTo(PRIORITY_MAX, "max_value_exceeded"));
         rules.put(
                 "x-overflow",
@@ -150,6 +153,7 @@ final class QueueArguments {
                 "x-queue-leader-locator",
                 wordOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
         rules.put("x-queue-type", wordOf("queue type", "classic", "quorum"));
+        rules.put("x-consumer-timeout", numberUpTo(Long.MAX_VALUE, ""));
         rules.put("x-delivery-limit", numberUpTo(Long.MAX_VALUE, ""));
         rules.put(
                 "x-quorum-initial-group-size",

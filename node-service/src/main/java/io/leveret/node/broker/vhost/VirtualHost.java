@@ -7,13 +7,19 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import java.util.Base64;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +40,7 @@ public final class VirtualHost {
     private final VhostServices services;
     private final LongAdder declares;
     private final Router router;
+    private final PolicyMatchers policies;
     private final Firehose firehose;
     private final ExclusiveQueues exclusive;
     private final QueueDeclarations queues;
@@ -49,6 +56,7 @@ public final class VirtualHost {
         this.services = services;
         this.declares = declares;
         this.router = new Router(name, services);
+        this.policies = new PolicyMatchers();
         this.firehose =
                 new Firehose(name, services.definitions(), message -> notices.publish(this::routeInside, message));
         this.exclusive = new ExclusiveQueues();
@@ -62,6 +70,7 @@ public final class VirtualHost {
         this.services = same.services;
         this.declares = same.declares;
         this.router = same.router;
+        this.policies = same.policies;
         this.firehose = same.firehose;
         this.exclusive = same.exclusive;
         Agreement agreement = new Agreement(services.definitions(), author);
@@ -168,6 +177,21 @@ public final class VirtualHost {
     /** The queue if this node knows it and the owner may use it. This is the fast path of {@link #openQueue}. */
     public @Nullable QueueHandle findQueue(String queue, String owner) {
         return queues.find(queueName(queue), owner);
+    }
+
+    /** The consumer timeout of a queue: the lower one of its argument and its policy. Empty if it has none of its own. */
+    public OptionalLong consumerTimeoutMillis(QueueName queue) {
+        DefinitionsImage image = services.definitions().image();
+        QueueDefinition definition = image.queue(queue);
+        if (definition == null) {
+            return OptionalLong.empty();
+        }
+        return Stream.of(
+                        definition.arguments().get("x-" + PolicyKeys.CONSUMER_TIMEOUT),
+                        policies.forQueue(image, definition).definition().get(PolicyKeys.CONSUMER_TIMEOUT))
+                .filter(Number.class::isInstance)
+                .mapToLong(millis -> ((Number) millis).longValue())
+                .min();
     }
 
     public CompletionStage<Void> bindQueue(

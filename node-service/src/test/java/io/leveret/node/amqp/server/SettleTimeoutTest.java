@@ -8,6 +8,11 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -16,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SettleTimeoutTest {
     private static final long TIMEOUT_MILLIS = 3_000;
@@ -123,6 +130,39 @@ class SettleTimeoutTest {
                 }
                 channel.basicAck(last, false);
                 assertThat(channel.messageCount("q")).isZero();
+            }
+        }
+    }
+
+    @Test
+    void aLongTimeoutIsInTimeAlsoWhenItIsCheckedOften() {
+        long interval = SettleTimeout.intervalNanos(TIMEOUT_MILLIS);
+        for (int seed = 0; seed < 50; seed++) {
+            assertThat(lateness(new Random(seed), interval / 10)).isBetween(0L, 2 * interval);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6000, 200, 90000, 200", "100, 90000, 600, 600"})
+    void theLowerTimeoutOfPolicyAndArgumentReplacesThatOfTheNode(long node, long policy, long argument, long used)
+            throws Exception {
+        try (MemoryBroker broker = new MemoryBroker(1, 0, node)) {
+            broker.definitions.agree(new DefinitionChange.PutPolicy(new PolicyDefinition(
+                    new VhostName("/"), "p", "^q", ApplyTo.QUEUES, 0, Map.of("consumer-timeout", policy))));
+            ConnectionFactory factory = new ConnectionFactory();
+            factory.setPort(broker.port);
+            factory.setHost("127.0.0.1");
+            try (Connection connection = factory.newConnection()) {
+                Channel channel = connection.createChannel();
+                CompletableFuture<ShutdownSignalException> closed = new CompletableFuture<>();
+                channel.addShutdownListener(closed::complete);
+                channel.queueDeclare("patient", false, false, false, Map.of("x-consumer-timeout", 0));
+                channel.queueDeclare("q", false, false, false, Map.of("x-consumer-timeout", argument));
+                for (String queue : List.of("patient", "q")) {
+                    channel.basicPublish("", queue, null, new byte[1]);
+                    channel.basicConsume(queue, false, (tag, delivery) -> {}, tag -> {});
+                }
+                assertThat(closed.get(25, TimeUnit.SECONDS)).hasMessageContaining("used: " + used + " ms");
             }
         }
     }

@@ -27,13 +27,33 @@ class PolicyMatcherTest {
         return new PolicyMatcher(List.of(policy("u", 0, user)), List.of(policy("o", 0, operator))).forQueue("q");
     }
 
+    private static QueueDefinition queue(String name, String type) {
+        return new QueueDefinition(QueueName.of("/", name), true, false, false, Map.of("x-queue-type", type));
+    }
+
+    @Test
+    void aPolicyMayBeForOneTypeOfQueue() {
+        Map<String, Object> keys = Map.of("max-length", 1L);
+        PolicyMatcher matcher = new PolicyMatcher(
+                List.of(
+                        policy("s", "", ApplyTo.STREAMS, 9, keys),
+                        policy("c", "", ApplyTo.CLASSIC_QUEUES, 0, keys),
+                        policy("q", "", ApplyTo.QUORUM_QUEUES, 0, keys)),
+                List.of());
+        assertThat(matcher.matchingQueue(queue("x", "classic")))
+                .extracting(PolicyDefinition::name)
+                .containsExactly("c");
+        assertThat(matcher.forQueue(queue("x", "quorum")).policy()).isEqualTo("q");
+        assertThat(matcher.forExchange("x")).isEqualTo(EffectivePolicy.NONE);
+    }
+
     @Test
     void theHighestPriorityWinsThenTheFirstName() {
         Map<String, Object> definition = Map.of("max-length", 1L);
         PolicyMatcher matcher = new PolicyMatcher(
                 List.of(policy("z", 5, definition), policy("b", 7, definition), policy("a", 7, definition)), List.of());
         assertThat(matcher.forQueue("q1").policy()).isEqualTo("a");
-        assertThat(matcher.matchingQueue("q1"))
+        assertThat(matcher.matchingQueue(queue("q1", "classic")))
                 .extracting(PolicyDefinition::name)
                 .containsExactly("a", "b", "z");
         assertThat(matcher.forQueue("other")).isEqualTo(EffectivePolicy.NONE);
@@ -80,7 +100,7 @@ class PolicyMatcherTest {
         assertThat(matcher.forQueue("x").policy()).isEqualTo("q");
         assertThat(matcher.forExchange("x").policy()).isEqualTo("e");
         assertThat(matcher.forExchange("x").text("alternate-exchange")).isEqualTo("ae");
-        assertThat(matcher.matchingQueue("x"))
+        assertThat(matcher.matchingQueue(queue("x", "classic")))
                 .extracting(PolicyDefinition::name)
                 .containsExactly("q");
     }
