@@ -2,11 +2,13 @@ package io.leveret.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.view.ImportReport;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -58,5 +60,15 @@ class HistoryAccessTest extends AdminTest {
                         .send(request, HttpResponse.BodyHandlers.discarding())
                         .statusCode())
                 .isLessThan(300);
+    }
+
+    @Test
+    void aDryRunIsNoChange() throws Exception {
+        NODE.on(
+                "POST /definitions/tried?dry-run=true",
+                request -> FakeNode.json(200, ImportReport.of(false, List.of())));
+        put("POST", "/api/definitions/tried?dry-run", "{}");
+        assertThat(NODE.received()).anyMatch(each -> each.target().endsWith("/definitions/tried?dry-run=true"));
+        assertThat(history("guest")).doesNotContain("tried");
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.model.view.BindingView;
+import io.leveret.model.view.ImportReport;
+import io.leveret.model.view.ImportedObject;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.VhostLimitsView;
 import java.io.IOException;
@@ -533,8 +535,11 @@ class PagesTest extends AdminTest {
     @Test
     void aDefinitionsFileMayHaveCommentsAndTrailingCommas() throws Exception {
         logIn("guest", "pw");
-        NODE.on("POST /definitions", request -> FakeNode.empty(204));
-        assertThat(upload("\uFEFF{'policies': [{'pattern': '^ha\\.'},],}")).contains("Imported 1 object");
+        ImportedObject policy = new ImportedObject(
+                "policies[0]", "/", "ha", ImportedObject.Result.CREATED, List.of("it matches no queue now"));
+        NODE.on("POST /definitions?report=true", request -> FakeNode.json(200, ImportReport.of(true, List.of(policy))));
+        assertThat(upload("\uFEFF{'policies': [{'pattern': '^ha\\.'},],}"))
+                .contains("Imported a.json: 1 created", "policies[0]", "it matches no queue now");
         assertThat(NODE.changes())
                 .extracting(FakeNode.Received::body)
                 .containsExactly("{\"policies\":[{\"pattern\":\"^ha\\\\.\"}]}");

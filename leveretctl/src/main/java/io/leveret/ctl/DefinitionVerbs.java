@@ -3,6 +3,7 @@ package io.leveret.ctl;
 import io.leveret.ctl.ControlClient.Answer;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
+import io.leveret.model.view.ImportReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ final class DefinitionVerbs {
                         "import_definitions",
                         GROUP,
                         "Imports definitions in JSON",
-                        "<file_path | \"-\"> [--format <json | erlang>] [--skip-if-unchanged] [--timeout <timeout>]",
-                        List.of("--format=", "--skip-if-unchanged"),
+                        "<file_path | \"-\"> [--format <json | erlang>] [--skip-if-unchanged] [--dry-run] [--report] [--timeout <timeout>]",
+                        List.of("--format=", "--skip-if-unchanged", "--dry-run", "--report"),
                         0,
                         1,
                         DefinitionVerbs::importFile));
@@ -73,15 +74,32 @@ final class DefinitionVerbs {
                 isFromInput
                         ? "Importing definitions in JSON from standard input ..."
                         : "Importing definitions in JSON from a file at \"" + call.argument(0) + "\" ...");
-        Answer answer = call.client().ask("POST", "/definitions", read(call, isFromInput));
+        String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
+        Answer answer = call.client().ask("POST", path, read(call, isFromInput));
         if (!answer.isOk()) {
             Matcher vhost = NO_VHOST.matcher(answer.reason());
-            if (vhost.find()) {
+            if (answer.reason().lines().count() == 1 && vhost.find()) {
                 throw CtlFailure.noVhost(vhost.group(1));
             }
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.reason());
         }
-        call.say("Successfully started definition import. This process is asynchronous and can take some time.");
+        if (call.isJson()) {
+            call.print(answer.body().toString());
+        } else if (answer.body().isObject()) { // a node of an earlier version sends no report
+            show(call, ControlClient.JSON.treeToValue(answer.body(), ImportReport.class));
+        }
+    }
+
+    private static void show(Call call, ImportReport report) {
+        if (call.has("dry-run") || call.has("report")) {
+            report.objects().forEach(each -> call.print(each.line()));
+            call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
+                    + report.summary() + ".");
+        } else {
+            report.remarks().forEach(call::say);
+            // Scripts know this sentence from RabbitMQ. Here the import is complete by now.
+            call.say("Successfully started definition import. This process is asynchronous and can take some time.");
+        }
     }
 
     private static Map<?, ?> read(Call call, boolean isFromInput) {

@@ -80,7 +80,9 @@ public final class LeveretCtl {
             throw new UsageFailure(
                     "Error (argument validation): Invalid options for this command:\n--formatter : " + formatter);
         }
-        String seconds = parts.options().getOrDefault("timeout", Integer.toString(DEFAULT_TIMEOUT_SECONDS));
+        // An import takes as long as its file needs.
+        int usual = verb.name().equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
+        String seconds = parts.options().getOrDefault("timeout", Integer.toString(usual));
         String here =
                 environment.getOrDefault("LEVERET_NODE", environment.getOrDefault("LEVERET_NODE_NAME", "rabbit1"));
         String node = parts.options().getOrDefault("node", here);

@@ -3,6 +3,8 @@ package io.leveret.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.view.ImportReport;
+import io.leveret.model.view.ImportedObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -118,7 +120,7 @@ class LeveretCtlTest extends CtlTest {
         assertThat(run("set_parameter", "c", "n", "{\"pattern\": \"a\\.b\"} // b")
                         .status())
                 .isZero();
-        String definitions = "POST /definitions {\"queues\":[{\"name\":\"a\\\\-b\"}]}";
+        String definitions = "POST /definitions?report=true {\"queues\":[{\"name\":\"a\\\\-b\"}]}";
         answers.put(definitions.substring(0, definitions.indexOf(" {")), "204");
         Path file = Files.writeString(folder.resolve("a.json"), "\uFEFF{\"queues\": [{\"name\": \"a\\-b\"},]}");
         assertThat(run("import_definitions", file.toString()).status()).isZero();
@@ -409,5 +411,24 @@ class LeveretCtlTest extends CtlTest {
         for (String command : List.of("cluster_status", "status", "listeners")) {
             assertThat(run(command, "--formatter", "json").out()).contains(json);
         }
+    }
+
+    @Test
+    void anImportShowsItsNotesAndADryRunShowsAll(@TempDir Path files) throws Exception {
+        List<ImportedObject> objects = List.of(
+                new ImportedObject("queues[0]", "/", "q", ImportedObject.Result.CREATED, List.of()),
+                new ImportedObject("queues[1]", "/", "log", ImportedObject.Result.SKIPPED, List.of("no streams")));
+        answers.put(
+                "POST /definitions?report=true",
+                "200 " + ControlClient.JSON.writeValueAsString(ImportReport.of(true, objects)));
+        answers.put(
+                "POST /definitions?dry-run=true",
+                "200 " + ControlClient.JSON.writeValueAsString(ImportReport.of(false, objects)));
+        String file = Files.writeString(files.resolve("a.json"), "{}").toString();
+        assertThat(run("import_definitions", "--dry-run", file).out())
+                .contains("queues[0] 'q' in vhost '/': created", "would give: 1 skipped, 1 created.");
+        assertThat(run("import_definitions", file).out())
+                .contains("'log' in vhost '/': skipped: no streams")
+                .doesNotContain("queues[0]");
     }
 }

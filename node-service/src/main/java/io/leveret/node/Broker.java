@@ -202,7 +202,7 @@ final class Broker {
             publishEvents(changes);
             bridges = open(newBridges());
             control = BrokerControl.scope(config, version, parts());
-            bridges.followDefinitions(new FollowedCluster(control, config.secret(), clock));
+            bridges.followDefinitions(new FollowedCluster(control));
             isComplete = true;
         } finally {
             if (!isComplete) {
@@ -273,11 +273,7 @@ final class Broker {
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
         SeenProcesses seen = meetCluster();
         if (!store.cluster().isFormed()) {
-            await(store.propose(config.firstStart()
-                    .form(
-                            definitions != null && definitions.has("users"),
-                            definitions != null && definitions.has("vhosts"),
-                            randomness)));
+            await(store.propose(config.firstStart().form(definitions, randomness)));
         }
         metrics =
                 new BrokerMetrics(control.figures(), store, replicas, connections(), journal, authenticator.attempts());
@@ -292,8 +288,7 @@ final class Broker {
         diskDeadline.start(faults);
         open(data.startProbe(diskDeadline, faults));
         if (definitions != null) {
-            definitions.load(control, config.secret(), clock);
-            LOG.info("the definitions in {} are loaded", file);
+            definitions.load(control);
         }
         amqp.start();
         bridges.start();

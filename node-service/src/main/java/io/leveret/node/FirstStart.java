@@ -7,10 +7,12 @@ import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
+import io.leveret.node.control.StartDefinitions;
 import io.leveret.node.runtime.Randomness;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +74,14 @@ record FirstStart(
     /**
      * The command that forms the cluster, if this is its first start.
      *
-     * @param hasUsers whether the definitions that are loaded have users: then they take the place of the default one
-     * @param hasVhosts whether these definitions have vhosts: then they take the place of the default ones
+     * @param loaded its users take the place of the default one. If it has vhosts, only those default ones are made that
+     *     are among them
      */
-    ClusterCommand.Form form(boolean hasUsers, boolean hasVhosts, Randomness randomness) {
+    ClusterCommand.Form form(@Nullable StartDefinitions loaded, Randomness randomness) {
+        Set<String> named = loaded == null ? Set.of() : loaded.vhosts();
+        List<VhostName> made = vhosts.stream()
+                .filter(each -> named.isEmpty() || named.contains(each.value()))
+                .toList();
         byte[] salt = new byte[SALT_BYTES];
         randomness.fill(salt);
         byte[] clusterId = new byte[CLUSTER_ID_BYTES];
@@ -85,7 +91,7 @@ record FirstStart(
                 permissions.get(0),
                 permissions.get(1),
                 permissions.get(2));
-        return FirstDefinitions.form(clusterName, clusterId, hasVhosts ? List.of() : vhosts, hasUsers ? null : first);
+        return FirstDefinitions.form(clusterName, clusterId, made, loaded != null && loaded.hasUsers() ? null : first);
     }
 
     @Override

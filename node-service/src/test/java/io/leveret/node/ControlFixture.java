@@ -167,7 +167,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                         clock,
                         randomness,
                         loops.next()));
-        bridges.followDefinitions(new FollowedCluster(scope, SECRET, clock));
+        bridges.followDefinitions(new FollowedCluster(scope));
         bridges.start();
         diskDeadline.start(faults);
         tomcat.setBaseDir(folder.resolve("tomcat").toString());

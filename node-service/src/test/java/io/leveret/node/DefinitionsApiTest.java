@@ -48,7 +48,7 @@ class DefinitionsApiTest {
         expect(400, "failed_to_parse_json", node.ask("POST", "/definitions", "[]"));
         expect(
                 400,
-                "{\\\"missing )\\\",1}\\n (//x)",
+                "{\\\"missing )\\\",1}",
                 node.ask(
                         "POST",
                         "/definitions",
@@ -59,11 +59,11 @@ class DefinitionsApiTest {
                 node.ask("POST", "/definitions", "{\"queues\":[{\"name\":\"x\",\"vhost\":\"nosuch\"}]}"));
         expect(
                 400,
-                "unknown exchange type 'x-random'",
+                "unknown exchange type 'fanuot'",
                 node.ask(
                         "POST",
                         "/definitions",
-                        "{\"exchanges\":[{\"name\":\"x\",\"vhost\":\"/\",\"type\":\"x-random\"}]}"));
+                        "{\"exchanges\":[{\"name\":\"x\",\"vhost\":\"/\",\"type\":\"fanuot\"}]}"));
         expect(
                 400,
                 "invalid arg 'x-message-ttl' for queue 'x' in vhost '/': {value_negative,-1}",
@@ -96,7 +96,7 @@ class DefinitionsApiTest {
                 "/definitions",
                 "{\"policies\":[{\"vhost\":\"atomic\",\"name\":\"good\",\"pattern\":\"\",\"definition\":"
                         + "{\"max-length\":5}},{\"vhost\":\"atomic\",\"pattern\":\"\",\"definition\":{\"max-length\":5}}]}");
-        expect(400, "policies: the name is missing in ", refused);
+        expect(400, "policies[1] in vhost 'atomic': refused: no name", refused);
         expect(200, "[]", node.get("/policies/atomic"));
         expect(
                 400,

@@ -11,10 +11,13 @@ import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.control.StartDefinitions;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.standby.StandbySettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +32,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeConfigTest {
     private static final String SECRET = "0123456789abcdef";
+
+    @TempDir
+    private Path files;
+
+    private StartDefinitions loaded(String json) {
+        try {
+            return StartDefinitions.read(Files.writeString(files.resolve("definitions.json"), json));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     @Test
     void membersAreGivenWithOrWithoutPorts() {
@@ -89,7 +103,7 @@ class NodeConfigTest {
                 "LEVERET_DEFAULT_PERMISSION_WRITE", "^orders"));
 
         List<DefinitionChange> changes =
-                config.firstStart().form(false, false, new SecureRandomness()).changes();
+                config.firstStart().form(null, new SecureRandomness()).changes();
 
         assertThat(changes)
                 .filteredOn(DefinitionChange.PutVhost.class::isInstance)
@@ -114,10 +128,11 @@ class NodeConfigTest {
         FirstStart first =
                 NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET)).firstStart();
 
-        assertThat(first.form(true, false, new SecureRandomness()).changes())
+        assertThat(first.form(loaded("{'users': [{}]}"), new SecureRandomness()).changes())
                 .hasAtLeastOneElementOfType(DefinitionChange.PutVhost.class)
                 .doesNotHaveAnyElementsOfTypes(DefinitionChange.PutUser.class, DefinitionChange.PutPermission.class);
-        assertThat(first.form(true, true, new SecureRandomness()).changes())
+        assertThat(first.form(loaded("{'users': [{}], 'vhosts': [{'name': 'other'}]}"), new SecureRandomness())
+                        .changes())
                 .doesNotHaveAnyElementsOfTypes(DefinitionChange.PutVhost.class);
     }
 

@@ -40,6 +40,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int NONCE_BYTES = 18;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
 
+    /** About as many objects as a node proposes at a time. */
+    private static final int IMPORTED_BYTES_PER_TIMEOUT = 16 << 10;
+
     private final List<String> nodes;
     private final ClusterSettings settings;
     private final ControlSignature signature;
@@ -168,9 +171,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         random.nextBytes(unique);
         String nonce = receivers.nonce(node, unique);
         String target = call.path().target();
-        Duration timeout = call.isChange() ? settings.commandTimeout() : settings.queryTimeout();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + node + target))
-                .timeout(timeout)
+                .timeout(timeout(call))
                 .method(call.method(), HttpRequest.BodyPublishers.ofByteArray(call.body()))
                 .header("Content-Type", "application/json")
                 .header(ControlSignature.TIME_HEADER, millis)
@@ -185,6 +187,13 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
         call.headers().forEach(request::header);
         return request.build();
+    }
+
+    /** The time for definitions grows with the file, because the node answers when all objects are there. */
+    private Duration timeout(Call call) {
+        Duration usual = call.isChange() ? settings.commandTimeout() : settings.queryTimeout();
+        boolean isImport = call.path().segments().indexOf("definitions") == 0;
+        return isImport ? usual.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : usual;
     }
 
     private HttpResponse<byte[]> checked(HttpResponse<byte[]> answer) {

@@ -3,7 +3,6 @@ package io.leveret.admin.definitions;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Answers;
@@ -54,16 +53,19 @@ class DefinitionsApi {
         return file(ListQuery.columns(request, definitions), download);
     }
 
-    @PostMapping("/definitions")
+    @PostMapping({"/definitions", "/definitions/{vhost}"})
     @Needs(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> load(@RequestBody(required = false) byte @Nullable [] body) {
-        return loaded("", ControlPath.of("definitions"), body);
-    }
-
-    @PostMapping("/definitions/{vhost}")
-    @Needs(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> load(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
-        return loaded(vhost, ControlPath.of("definitions", vhost), body);
+    ResponseEntity<Object> load(
+            @PathVariable(required = false) @Nullable String vhost,
+            @RequestBody(required = false) byte @Nullable [] body,
+            HttpServletRequest request) {
+        Upload upload = new Upload(
+                vhost == null ? "" : vhost,
+                JsonBody.of(body, "failed_to_parse_json").fields());
+        if (isOn(request, "dry-run") || isOn(request, "dry_run")) {
+            return ResponseEntity.ok(upload.dryRun(queries));
+        }
+        return Answers.of(commands.apply(isOn(request, "report") ? upload.reportedImport() : upload.plainImport()));
     }
 
     /** The upload of a web form or of {@code curl -F}. The part with the file may have any name. */
@@ -72,19 +74,21 @@ class DefinitionsApi {
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
     @Needs(Tag.ADMINISTRATOR)
     ResponseEntity<Object> upload(
-            @PathVariable(required = false) @Nullable String vhost, @RequestParam Map<String, MultipartFile> files)
+            @PathVariable(required = false) @Nullable String vhost,
+            @RequestParam Map<String, MultipartFile> files,
+            HttpServletRequest request)
             throws IOException {
         if (files.isEmpty()) {
             throw ApiProblem.badRequest("the form has no file");
         }
         byte[] file = files.values().iterator().next().getBytes();
-        return vhost == null ? load(file) : load(vhost, file);
+        return load(vhost, file, request);
     }
 
-    private ResponseEntity<Object> loaded(String vhost, ControlPath path, byte @Nullable [] body) {
-        JsonBody definitions = JsonBody.of(body, "failed_to_parse_json");
-        Mutation.Subject subject = new Mutation.Subject("definitions", vhost, "all", path);
-        return Answers.of(commands.apply(Mutation.act("import", subject, "POST", path, definitions.fields())));
+    /** Any value but "false" counts, so that a dry run never becomes an import by its spelling. */
+    private static boolean isOn(HttpServletRequest request, String parameter) {
+        String value = request.getParameter(parameter);
+        return value != null && !value.equals("false");
     }
 
     private static ResponseEntity<Object> file(Object definitions, @Nullable String download) {

@@ -4,17 +4,16 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.ApiProblem;
 import io.leveret.admin.web.Frame;
+import io.leveret.admin.web.Json;
 import io.leveret.admin.web.JsonBody;
 import io.leveret.admin.web.Page;
 import io.leveret.model.view.DefinitionsView;
+import io.leveret.model.view.ImportReport;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import org.springframework.http.ResponseEntity;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -23,6 +22,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+import tools.jackson.databind.JsonNode;
 
 /** Admin &gt; Definitions: exports all definitions to a file, and imports them from one. */
 @Page
@@ -57,28 +57,32 @@ class DefinitionsPages {
     String load(
             @RequestParam MultipartFile file,
             @RequestParam(defaultValue = "") String into,
+            @RequestParam(name = "dry-run", defaultValue = "false") boolean isDryRun,
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash)
             throws IOException {
-        ControlPath path = into.isEmpty() ? ControlPath.of("definitions") : ControlPath.of("definitions", into);
         try {
-            Map<String, Object> definitions =
-                    JsonBody.of(file.getBytes(), "the file is not JSON").fields();
-            commands.apply(Mutation.act(
-                    "import", new Mutation.Subject("definitions", into, "all", path), "POST", path, definitions));
-            flash.addFlashAttribute(
-                    "done", "Imported " + count(definitions) + " from " + file.getOriginalFilename() + ".");
-        } catch (ApiProblem | BrokerRefusedException refused) {
+            Upload upload = new Upload(
+                    into, JsonBody.of(file.getBytes(), "the file is not JSON").fields());
+            ImportReport report = isDryRun ? upload.dryRun(queries) : imported(upload);
+            String done = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
+            flash.addFlashAttribute("done", done.formatted(file.getOriginalFilename(), report.summary()));
+            flash.addFlashAttribute("report", report);
+        } catch (ApiProblem refused) {
             flash.addFlashAttribute("refused", String.valueOf(refused.getMessage()));
+        } catch (BrokerRefusedException refused) {
+            JsonNode report = Json.parse(refused.body()).path("report");
+            if (report.isObject()) {
+                flash.addFlashAttribute("report", Json.view(report, ImportReport.class));
+            }
+            flash.addFlashAttribute(
+                    "refused",
+                    report.isObject() ? "Correct the refused objects in the report below." : refused.getMessage());
         }
         return "redirect:/definitions";
     }
 
-    private static String count(Map<String, Object> definitions) {
-        int objects = definitions.values().stream()
-                .filter(value -> value instanceof List<?>)
-                .mapToInt(value -> ((List<?>) value).size())
-                .sum();
-        return objects + (objects == 1 ? " object" : " objects");
+    private ImportReport imported(Upload upload) {
+        return Json.view(Json.parse(commands.apply(upload.reportedImport()).body()), ImportReport.class);
     }
 }

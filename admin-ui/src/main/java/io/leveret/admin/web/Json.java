@@ -27,6 +27,11 @@ public final class Json {
         return MAPPER.valueToTree(view);
     }
 
+    /** The view that a tree stands for. */
+    public static <T> T view(JsonNode tree, Class<T> type) {
+        return MAPPER.treeToValue(tree, type);
+    }
+
     public static String text(@Nullable Object value) {
         return MAPPER.writeValueAsString(value);
     }

@@ -27,7 +27,7 @@ public final class ControlApi {
 
     static Routes routes(Resources resources, NodeClock clock) {
         Routes routes = new Routes();
-        UserResource users = new UserResource(resources);
+
         new NodeResource(resources).addTo(routes);
         new OverviewResource(resources).addTo(routes);
         new HealthResource(resources, clock).addTo(routes);
@@ -36,16 +36,15 @@ public final class ControlApi {
         new ExchangeResource(resources).addTo(routes);
         new MessageResource(resources, clock).addTo(routes);
         new VhostResource(resources).addTo(routes);
-        users.addTo(routes);
+        new UserResource(resources).addTo(routes);
         new PermissionResource(resources).addTo(routes);
         new LoginResource(resources).addTo(routes);
         new PolicyResource(resources).addTo(routes);
         new ParameterResource(resources).addTo(routes);
         new ShovelResource(resources).addTo(routes);
         new FederationResource(resources).addTo(routes);
-        DefinitionsResource definitions = new DefinitionsResource(resources, users);
-        definitions.addTo(routes);
-        new MigrationResource(resources, definitions, users, clock).addTo(routes);
+        new DefinitionsResource(resources).addTo(routes);
+        new MigrationResource(resources, clock).addTo(routes);
         return routes;
     }
 }

@@ -18,6 +18,7 @@ import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.metrics.NodeFacts;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class DefinitionsExport {
                 image.vhosts().values().stream()
                         .map(vhost -> new ExportedVhost(
                                 vhost.name().value(),
-                                vhost.description().isEmpty() ? null : vhost.description(),
+                                vhost.description(),
                                 vhost.tags().isEmpty() ? null : vhost.tags(),
                                 VhostSettings.of(image, vhost.name()).defaultQueueType()))
                         .toList(),
@@ -121,8 +122,19 @@ final class DefinitionsExport {
                         named(queue.name().vhost(), isNamed),
                         queue.isDurable(),
                         queue.isAutoDelete(),
-                        queue.arguments()))
+                        arguments(image, queue)))
                 .toList();
+    }
+
+    /** A queue that is older than the default type of its vhost names its own, or an import would give it that one. */
+    private static Map<String, Object> arguments(DefinitionsImage image, QueueDefinition queue) {
+        Map<String, Object> arguments = new LinkedHashMap<>(queue.arguments());
+        if (queue.isDurable()
+                && !queue.isAutoDelete()
+                && VhostSettings.of(image, queue.name().vhost()).defaultQueueType() != null) {
+            arguments.putIfAbsent("x-queue-type", "classic");
+        }
+        return arguments;
     }
 
     private static boolean isExported(ExchangeDefinition exchange) {

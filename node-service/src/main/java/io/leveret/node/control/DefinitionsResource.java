@@ -1,27 +1,17 @@
 package io.leveret.node.control;
 
 import io.leveret.model.VhostName;
-import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.broker.definitions.Outcome;
-import io.leveret.node.control.DefinitionsFile.Wanted;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
+import io.leveret.model.view.ImportReport;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Exports and imports definitions. An import adds and replaces objects, and deletes none. It handles one kind of object
- * after the other, because a binding needs its queue. Within a kind it makes many changes at a time.
- */
+/** Exports and imports definitions: see {@code docs/definitions.md}. */
 final class DefinitionsResource {
-    private static final int UNDER_WAY_MAX = 128;
-
     private final Resources resources;
-    private final UserResource users;
 
-    DefinitionsResource(Resources resources, UserResource users) {
+    DefinitionsResource(Resources resources) {
         this.resources = resources;
-        this.users = users;
     }
 
     void addTo(Routes routes) {
@@ -57,49 +47,22 @@ final class DefinitionsResource {
         if (!file.isObject()) {
             throw ControlRefusal.badRequest("failed_to_parse_json");
         }
-        resources.writable();
-        importFile(file, only, request.author(), DefinitionsFile.STRICT);
-        return Answer.done();
-    }
-
-    /**
-     * Adds and replaces objects as a definitions file says.
-     *
-     * @param only the vhost of all objects in the file; null when each object names its own
-     * @param author who wants the import, as events name it
-     * @param faults hears of each object that cannot be added. If it throws at an invalid object, nothing has changed
-     */
-    void importFile(JsonNode file, @Nullable VhostName only, String author, DefinitionsFile.Faults faults) {
-        DefinitionsFile read = new DefinitionsFile(resources, users, file, only, faults);
-        read.kinds().forEach(kind -> apply(kind, author, faults));
-    }
-
-    private void apply(List<Wanted> kind, String author, DefinitionsFile.Faults faults) {
-        for (int from = 0; from < kind.size(); from += UNDER_WAY_MAX) {
-            List<Wanted> some = kind.subList(from, Math.min(kind.size(), from + UNDER_WAY_MAX));
-            List<CompletionStage<Outcome>> outcomes = some.stream()
-                    .map(each -> resources.scope().store().submit(each.change(), author))
-                    .toList();
-            for (int i = 0; i < some.size(); i++) {
-                finish(some.get(i), outcomes.get(i), faults);
+        DefinitionsImport planned =
+                DefinitionsImport.plan(resources.writable(), new DefinitionsFile(only).add("", file), request.user());
+        boolean isDryRun = request.flag("dry-run");
+        boolean isReported = isDryRun || request.flag("report");
+        if (planned.isRefused()) {
+            ImportReport report = planned.report();
+            ControlRefusal refusal = ControlRefusal.badRequest(String.join("\n", report.faults()));
+            Map<String, Object> body = refusal.body();
+            if (isReported) {
+                body.put("report", report);
             }
+            return new Answer(refusal.status(), body, Map.of());
         }
-    }
-
-    private static void finish(Wanted wanted, CompletionStage<Outcome> stage, DefinitionsFile.Faults faults) {
-        Outcome outcome = Await.result(stage);
-        boolean isDeclaration = wanted.change() instanceof DefinitionChange.DeclareQueue
-                || wanted.change() instanceof DefinitionChange.DeclareExchange;
-        // An existing object with other properties stays as it is, because replacing it could delete messages.
-        boolean isThere = outcome.isRefused()
-                && isDeclaration
-                && outcome.requireRefusal().kind() == Outcome.RefusalKind.PRECONDITION_FAILED;
-        if (!isThere) {
-            try {
-                Await.checked(outcome);
-            } catch (ControlRefusal e) {
-                faults.found(wanted.kind(), wanted.object(), DefinitionsFile.named(e, wanted.object()));
-            }
+        if (!isDryRun) {
+            planned.apply(request.author()).log("user '" + request.author() + "'");
         }
+        return isReported ? Answer.of(planned.report()) : Answer.done();
     }
 }

@@ -6,8 +6,6 @@ import io.leveret.node.bridge.FollowedDefinitions;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.migration.MigrationException;
 import io.leveret.node.migration.OtherCluster;
-import io.leveret.node.runtime.NodeClock;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +28,12 @@ public final class FollowedCluster implements FollowedDefinitions {
             List.of(PERMISSIONS, "topic_permissions", "policies", "queues", "exchanges", "bindings");
 
     private final ControlScope scope;
-    private final DefinitionsResource definitions;
+
     /** Bound: the addresses that operators have set since the start of this node. */
     private final Map<ApiAddress, OtherCluster> clusters = new ConcurrentHashMap<>();
 
-    public FollowedCluster(ControlScope scope, String secret, NodeClock clock) {
+    public FollowedCluster(ControlScope scope) {
         this.scope = scope;
-        this.definitions = RunningNode.definitions(scope, secret, clock);
     }
 
     @Override
@@ -54,9 +51,10 @@ public final class FollowedCluster implements FollowedDefinitions {
                 Set<JsonNode> here = new HashSet<>(known.path(kind.getKey()).values());
                 ((ArrayNode) kind.getValue()).removeIf(here::contains);
             });
-            List<String> faults = new ArrayList<>();
-            definitions.importFile(
-                    missing, null, Definitions.BY_ITSELF, (kind, object, refusal) -> faults.add(refusal.reason()));
+            List<String> faults = DefinitionsImport.plan(scope, DefinitionsFile.of(missing), null)
+                    .apply(Definitions.BY_ITSELF)
+                    .report()
+                    .faults();
             return faults.isEmpty() ? null : faults.get(0);
         } catch (MigrationException e) {
             return String.valueOf(e.getMessage());

@@ -13,6 +13,9 @@ final class Limits {
     /** The limits that a vhost may have. */
     static final Set<String> OF_VHOSTS = Set.of("max-connections", "max-queues");
 
+    /** The limits that a user may have. */
+    static final Set<String> OF_USERS = Set.of("max-connections", "max-channels");
+
     private Limits() {}
 
     /** What is wrong with the limits of a vhost, one sentence for each fault. */
@@ -23,9 +26,14 @@ final class Limits {
         if (!(limits instanceof Map<?, ?> map)) {
             return List.of("limits must be an object such as {\"max-queues\": 100}, and are " + Terms.of(limits));
         }
+        return faults(OF_VHOSTS, map);
+    }
+
+    /** What is wrong with limits that may have these names. */
+    static List<String> faults(Set<String> known, Map<?, ?> map) {
         List<String> faults = new ArrayList<>();
         new TreeMap<Object, @Nullable Object>(map).forEach((name, value) -> {
-            if (!OF_VHOSTS.contains(String.valueOf(name))) {
+            if (!known.contains(String.valueOf(name))) {
                 faults.add("Unrecognised terms [{" + Terms.of(name) + "," + Terms.of(value) + "}] in limits");
             } else if (!isLimit(value)) {
                 faults.add(name + " should be a number, actually was " + Terms.of(value));

@@ -22,7 +22,6 @@ import io.leveret.node.migration.Review;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,14 +41,10 @@ final class MigrationResource {
     private static final long TEST_QUEUE_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     private final Resources resources;
-    private final DefinitionsResource definitions;
-    private final UserResource users;
     private final NodeClock clock;
 
-    MigrationResource(Resources resources, DefinitionsResource definitions, UserResource users, NodeClock clock) {
+    MigrationResource(Resources resources, NodeClock clock) {
         this.resources = resources;
-        this.definitions = definitions;
-        this.users = users;
         this.clock = clock;
     }
 
@@ -101,10 +96,7 @@ final class MigrationResource {
      */
     private MigrationReport report(
             Found found, DefinitionsImage image, @Nullable Map<JsonNode, String> faults, @Nullable String test) {
-        Map<JsonNode, String> known = faults == null ? new IdentityHashMap<>() : faults;
-        if (faults == null) {
-            new DefinitionsFile(resources, users, found.definitions, null, collecting(known)).kinds();
-        }
+        Map<JsonNode, String> known = faults == null ? plan(found.definitions).leftOut() : faults;
         List<MigrationFinding> findings = new Review(
                         found.definitions,
                         found.queues,
@@ -120,8 +112,8 @@ final class MigrationResource {
                 test);
     }
 
-    private static DefinitionsFile.Faults collecting(Map<JsonNode, String> faults) {
-        return (kind, object, refusal) -> faults.putIfAbsent(object, refusal.reason());
+    private DefinitionsImport plan(JsonNode file) {
+        return DefinitionsImport.plan(resources.scope(), DefinitionsFile.of(file), null);
     }
 
     private static long sum(JsonNode queues, String member) {
@@ -174,8 +166,9 @@ final class MigrationResource {
             }
             List<String> brokers = brokers(request, other);
             List<Map<String, Object>> held = new ArrayList<>();
-            Map<JsonNode, String> faults = new IdentityHashMap<>();
-            definitions.importFile(withoutHeld(found.definitions, held), null, request.author(), collecting(faults));
+            Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
+                    .apply(request.author())
+                    .leftOut();
             store(new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held));
             return Answer.of(report(found, imageBefore, faults, test(other, found)));
         } catch (MigrationException e) {
@@ -285,9 +278,8 @@ final class MigrationResource {
         if (!request.flag("force")) {
             refuseIfUnfinished(status.view(migration));
         }
-        Map<JsonNode, String> faults = new IdentityHashMap<>();
         JsonNode file = Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : migration.held()));
-        definitions.importFile(file, null, request.author(), collecting(faults));
+        Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
         resources.change(new DefinitionChange.DeleteGlobalParameter(Migration.PARAMETER));
         JsonNode nothing = Json.MAPPER.createArrayNode();
         return Answer.of(report(new Found(file, nothing, nothing), image(), faults, null));

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The parameters of vhosts and of the cluster, and the name of the cluster. */
 final class ParameterResource {
-    private static final Set<String> COMPONENTS =
+    static final Set<String> COMPONENTS =
             Set.of(ShovelReader.COMPONENT, UpstreamReader.UPSTREAM, UpstreamReader.SET, "vhost-limits");
     private static final String DEFAULT_CLUSTER_NAME = "leveret";
 

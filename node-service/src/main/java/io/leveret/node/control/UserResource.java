@@ -13,6 +13,7 @@ import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.runtime.Randomness;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +21,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /** Users, their limits, and the check of passwords. */
 final class UserResource {
-    private static final Set<String> LIMITS = Set.of("max-connections", "max-channels");
+
     private static final int SALT_BYTES = 4;
 
     private final Resources resources;
@@ -146,18 +146,20 @@ final class UserResource {
         if (!body.has("tags")) {
             throw ControlRefusal.badRequest("tags_not_present");
         }
-        UserDefinition user = definition(name(request.part(0)), body);
+        String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
+        UserDefinition user = definition(
+                name(request.part(0)), body, algorithm, resources.scope().randomness());
         return resources.put(request, new DefinitionChange.PutUser(user));
     }
 
-    /** A user from a request or a definitions file. */
-    UserDefinition definition(UserName name, JsonNode body) {
+    /** A user from a request or a definitions file. @param hashedWith the algorithm, if the body has a hash */
+    static UserDefinition definition(UserName name, JsonNode body, String hashedWith, Randomness randomness) {
         boolean hasHash = body.path("password_hash").isString();
         boolean hasPassword = body.path("password").isString();
         if (hasHash && hasPassword) {
             throw ControlRefusal.badRequest("both_password_and_password_hash_are_provided");
         }
-        String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
+        String algorithm = hashedWith;
         String hash = "";
         if (hasHash) {
             hash = checkedHash(body.path("password_hash").stringValue());
@@ -169,7 +171,7 @@ final class UserResource {
             String password = body.path("password").asString("");
             if (!password.isEmpty()) {
                 byte[] salt = new byte[SALT_BYTES];
-                resources.scope().randomness().fill(salt);
+                randomness.fill(salt);
                 hash = PasswordHash.of(password, salt);
             }
         }
@@ -227,7 +229,7 @@ final class UserResource {
     private Answer putLimit(ControlRequest request) {
         JsonNode value = request.required("value");
         UserName user = name(request.part(0));
-        if (!LIMITS.contains(request.part(1))) {
+        if (!Limits.OF_USERS.contains(request.part(1))) {
             throw ControlRefusal.badRequest(
                     "Unrecognised terms [{<<\"" + request.part(1) + "\">>," + value + "}] in user-limits");
         }

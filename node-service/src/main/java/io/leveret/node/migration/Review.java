@@ -73,7 +73,7 @@ public final class Review {
         all("topic_permissions", each -> null);
         all("parameters", Review::parameter);
         all("policies", Review::policy);
-        all(QUEUES, Review::queue);
+        all(QUEUES, each -> null);
         all("exchanges", each -> null);
         all("bindings", each -> null);
         return findings;
@@ -90,7 +90,7 @@ public final class Review {
         for (JsonNode each : definitions.path(kind)) {
             String fault = faults.apply(kind, each);
             String note = fault == null ? difference.of(each) : fault;
-            String result = fault != null || isStream(each)
+            String result = fault != null
                     ? MigrationFinding.IMPOSSIBLE
                     : note == null ? MigrationFinding.SAME : MigrationFinding.DIFFERENT;
             boolean isSame = result.equals(MigrationFinding.SAME) && kind.equals(QUEUES);
@@ -130,16 +130,6 @@ public final class Review {
             }
         }
         return null;
-    }
-
-    private static boolean isStream(JsonNode object) {
-        return object.path("arguments").path("x-queue-type").asString("").equals("stream");
-    }
-
-    private static @Nullable String queue(JsonNode queue) {
-        return isStream(queue)
-                ? "an empty classic queue of this name is made. The messages of a stream stay where they are"
-                : null;
     }
 
     /** What could stop a queue on its way. */

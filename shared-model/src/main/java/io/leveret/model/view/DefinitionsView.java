@@ -27,7 +27,7 @@ public record DefinitionsView(
         List<ExportedExchange> exchanges,
         List<ExportedBinding> bindings) {
 
-    /** A vhost as exported; description and tags only when given. */
+    /** A vhost as exported; tags and the default type only when given. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedVhost(
             String name,

@@ -15,8 +15,11 @@ public final class PasswordHash {
     /** The names of algorithms in definition files; this one is used for new passwords. */
     public static final String SHA_256 = "rabbit_password_hashing_sha256";
 
-    private static final Map<String, String> DIGESTS = Map.of(
-            SHA_256, "SHA-256", "rabbit_password_hashing_sha512", "SHA-512", "rabbit_password_hashing_md5", "MD5");
+    /** The algorithm of RabbitMQ up to 3.5. */
+    public static final String MD5 = "rabbit_password_hashing_md5";
+
+    private static final Map<String, String> DIGESTS =
+            Map.of(SHA_256, "SHA-256", "rabbit_password_hashing_sha512", "SHA-512", MD5, "MD5");
     private static final int SALT_BYTES = 4;
 
     private PasswordHash() {}
@@ -61,6 +64,14 @@ public final class PasswordHash {
         byte[] salt = Arrays.copyOf(both, SALT_BYTES);
         byte[] expected = Arrays.copyOfRange(both, SALT_BYTES, both.length);
         return MessageDigest.isEqual(expected, digest(digestName, salt, password));
+    }
+
+    /** Whether a hash in base64 is as long as those of this algorithm are. If not, no password matches it. */
+    public static boolean hasLengthOf(String algorithm, String hash) {
+        String name = DIGESTS.get(algorithm);
+        return name != null
+                && Base64.getDecoder().decode(hash).length
+                        == SALT_BYTES + digest(name, new byte[0], new byte[0]).length;
     }
 
     private static byte[] digest(String name, byte[] salt, byte[] password) {
