@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -75,7 +76,15 @@ record EnvironmentSettings(Map<String, String> environment) {
             String address = colon < 0 ? ownAddress("LEVERET_BIND", "0.0.0.0") : own(name, each.substring(0, colon));
             listeners.add(new InetSocketAddress(address, port));
         }
-        return List.copyOf(listeners);
+        // In Java a listener on all addresses takes its port for IPv4 and IPv6, so a second one could not have it.
+        Map<Integer, InetSocketAddress> onAll = new HashMap<>();
+        listeners.stream()
+                .filter(each -> !each.isUnresolved() && each.getAddress().isAnyLocalAddress())
+                .forEach(each -> onAll.putIfAbsent(each.getPort(), each));
+        return listeners.stream()
+                .map(each -> onAll.getOrDefault(each.getPort(), each))
+                .distinct()
+                .toList();
     }
 
     boolean flag(String name) {
@@ -119,9 +128,11 @@ record EnvironmentSettings(Map<String, String> environment) {
 
     /** The static shovels. */
     List<ShovelDefinition> shovels() {
-        String file = given("LEVERET_SHOVELS");
+        String value = text("LEVERET_SHOVELS", "{}");
         try {
-            return file == null ? List.of() : ShovelFile.read(Path.of(file).toAbsolutePath());
+            return value.startsWith("{")
+                    ? ShovelFile.read("the configuration", value)
+                    : ShovelFile.read(Path.of(value).toAbsolutePath());
         } catch (ShovelFile.InvalidFileException e) {
             throw new ConfigException("LEVERET_SHOVELS: " + e.getMessage());
         }

@@ -79,6 +79,7 @@ record PartSettings(
                                         tls::context,
                                         settings.clientCertificates(),
                                         settings.loginFrom(),
+                                        settings.versions(),
                                         handshakes));
     }
 

@@ -3,6 +3,7 @@ package io.leveret.node;
 import io.leveret.node.amqp.server.TlsConfig.ClientCertificates;
 import io.leveret.node.amqp.server.TlsConfig.LoginFrom;
 import io.leveret.node.tls.TlsFiles;
+import io.leveret.node.tls.TlsProtocols;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ record TlsSettings(
         TlsFiles files,
         ClientCertificates clientCertificates,
         LoginFrom loginFrom,
+        List<String> versions,
         boolean isForCluster) {
 
     private static final String PORT = "LEVERET_TLS_PORT";
@@ -32,7 +34,9 @@ record TlsSettings(
     private static final String NEED = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
     private static final String LOGIN_FROM = "LEVERET_TLS_LOGIN_FROM";
     private static final String CLUSTER = "LEVERET_TLS_CLUSTER";
-    private static final List<String> FURTHER = List.of(PORT, KEY, PASSWORD, CA, VERIFY, NEED, LOGIN_FROM, CLUSTER);
+    private static final String VERSIONS = "LEVERET_TLS_VERSIONS";
+    private static final List<String> FURTHER =
+            List.of(PORT, KEY, PASSWORD, CA, VERIFY, NEED, LOGIN_FROM, CLUSTER, VERSIONS);
 
     /** Null when TLS is not configured. @throws ConfigException when the settings contradict each other */
     static @Nullable TlsSettings read(EnvironmentSettings settings) {
@@ -68,6 +72,9 @@ record TlsSettings(
                 new TlsFiles(chain, key, settings.given(PASSWORD), authorities),
                 clientCertificates(isVerified, settings.flag(NEED)),
                 loginFrom(settings.text(LOGIN_FROM, "distinguished_name")),
+                settings.words(VERSIONS, String.join(",", TlsProtocols.VERSIONS)).stream()
+                        .map(TlsSettings::version)
+                        .toList(),
                 settings.flag(CLUSTER));
     }
 
@@ -76,6 +83,13 @@ record TlsSettings(
             return ClientCertificates.NOT_ASKED;
         }
         return isNeeded ? ClientCertificates.NEEDED : ClientCertificates.WANTED;
+    }
+
+    private static String version(String word) {
+        return TlsProtocols.VERSIONS.stream()
+                .filter(word::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new ConfigException(VERSIONS + ": '" + word + "' is neither TLSv1.3 nor TLSv1.2"));
     }
 
     private static LoginFrom loginFrom(String word) {

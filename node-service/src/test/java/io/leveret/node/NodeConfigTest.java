@@ -236,4 +236,17 @@ class NodeConfigTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("LEVERET_STANDBY");
     }
+
+    @Test
+    void tlsHasTheNamedVersionsAndEachPortOnce() {
+        TlsSettings tls = TlsSettings.read(new EnvironmentSettings(Map.of(
+                "LEVERET_TLS_KEYSTORE",
+                "/k",
+                "LEVERET_TLS_VERSIONS",
+                "tlsv1.3",
+                "LEVERET_TLS_PORT",
+                "127.0.0.1:5671,0.0.0.0:5671")));
+        assertThat(tls.versions()).containsExactly("TLSv1.3");
+        assertThat(tls.listeners()).containsExactly(new InetSocketAddress("0.0.0.0", 5671));
+    }
 }

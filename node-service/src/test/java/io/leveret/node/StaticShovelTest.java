@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.SharedMetadata;
@@ -115,6 +116,44 @@ class StaticShovelTest {
             ControlFixture.expect(400, "It is defined in " + file, node.ask("PUT", path, definition));
             ControlFixture.expect(400, "It is defined in " + file, node.ask("DELETE", path, ""));
             ControlFixture.expect(204, node.ask("POST", "/shovels/%2F/fixed/restart", ""));
+        }
+    }
+
+    @Test
+    void aShovelOfAdvancedConfigDeclaresWhatItNeedsAtBothEnds(@TempDir Path folder) throws Exception {
+        try (ControlFixture other = new ControlFixture(Files.createDirectory(folder.resolve("other")))) {
+            Files.writeString(folder.resolve("advanced.config"), """
+                    [{rabbitmq_shovel, [{shovels, [{copy, [
+                      {source, [{protocol, amqp091}, {uris, ["amqp://guest:guest@127.0.0.1:%d"]}, {queue, <<>>},
+                                {declarations, [{'exchange.declare', [{exchange, <<"in">>}, {type, <<"topic">>}, durable]},
+                                                'queue.declare',
+                                                {'queue.bind', [{exchange, <<"in">>}, {routing_key, <<"#">>}]}]}]},
+                      {destination, [{uris, ["amqp://"]}, {publish_properties, [{delivery_mode, 2}]},
+                                     {declarations, [{'exchange.declare', [{exchange, <<"out">>}]},
+                                                     {'queue.declare', [{queue, <<"kept">>},
+                                                                        {arguments, [{<<"x-max-length">>, long, 7}]}]},
+                                                     {'queue.bind', [{exchange, <<"out">>}, {routing_key, <<"k">>}]}]},
+                                     {publish_fields, [{exchange, <<"out">>}, {routing_key, <<"k">>}]}]},
+                      {ack_mode, on_confirm}, {reconnect_delay, 0.5}]}]}]}].
+                    """.formatted(other.amqpPort));
+            String shovels = RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "localhost")
+                    .environment()
+                    .get("LEVERET_SHOVELS");
+            try (ControlFixture node = new ControlFixture(folder, Map.of("LEVERET_SHOVELS", shovels))) {
+                String message =
+                        "{\"routing_key\":\"a.b\",\"payload\":\"hare\",\"payload_encoding\":\"string\",\"properties\":{}}";
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(other.ask("POST", "/exchanges/%2F/in/publish", message)
+                                        .body())
+                                .contains("\"routed\":true"));
+                String fetch = "{\"count\":1,\"ackmode\":\"ack_requeue_false\",\"encoding\":\"auto\"}";
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(node.ask("POST", "/queues/%2F/kept/get", fetch)
+                                        .body())
+                                .contains("hare", "\"delivery_mode\":2"));
+                assertThat(node.get("/queues/%2F/kept").body()).contains("\"x-max-length\":7");
+                node.scope().bridges().close();
+            }
         }
     }
 }

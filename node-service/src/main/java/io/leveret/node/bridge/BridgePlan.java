@@ -34,6 +34,16 @@ public interface BridgePlan {
     /** Changes messages on their way. @param route the two ends that are in use */
     Stamp stamp(Route route);
 
+    /** What is declared at the source before the bridge reads it. */
+    default Declarations atSource() {
+        return Declarations.NONE;
+    }
+
+    /** What is declared at the target before the bridge publishes. */
+    default Declarations atTarget() {
+        return Declarations.NONE;
+    }
+
     /** What the source shows as the name of the consumer; empty: any name. */
     default String consumerTag() {
         return "";

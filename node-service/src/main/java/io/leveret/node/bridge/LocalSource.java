@@ -59,8 +59,7 @@ final class LocalSource implements Source {
             if (plan.from().place() instanceof Place.Existing existing) {
                 rights.readQueue(new QueueName(found.name(), existing.name()));
             }
-            SourceQueue declared = SourceQueue.declare(
-                    new LocalTopology(found, rights, owner), plan.from().place(), bindings);
+            SourceQueue declared = SourceQueue.declare(new LocalTopology(found, rights, owner), plan, bindings);
             queue = declared;
             QueueHandle opened = LocalBroker.await(found.openQueue(declared.name(), owner));
             handle = opened;

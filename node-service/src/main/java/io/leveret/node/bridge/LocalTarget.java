@@ -72,12 +72,13 @@ final class LocalTarget implements Target, Publisher {
         listener = hears;
         VirtualHost found = broker.vhost(address.localVhost());
         vhost = found;
+        Topology topology = new LocalTopology(found, rights, "");
+        plan.atTarget().declare(topology);
         String queue = plan.to().queue();
         String exchange = plan.to().exchange();
         if (queue != null) {
-            new LocalTopology(found, rights, "")
-                    .declareIfMissing(
-                            new Place.Queue(queue, true, false, plan.to().queueArguments()));
+            topology.declareIfMissing(
+                    new Place.Queue(queue, true, false, plan.to().queueArguments()));
             handle = LocalBroker.await(found.openQueue(queue, ""));
         } else if (exchange != null && !exchange.isEmpty()) {
             LocalBroker.await(found.inspectExchange(exchange));

@@ -85,11 +85,18 @@ final class LocalTopology implements Topology {
     }
 
     @Override
-    public void declareRelay(String name, Map<String, Object> arguments) throws BridgeException {
+    public void declareExchange(NewExchange wanted) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
-        check(() -> refusal[0] = rights.declareExchange(exchange(name), arguments));
+        check(() -> refusal[0] = rights.declareExchange(exchange(wanted.name()), wanted.arguments()));
         LocalBroker.await(vhost.declareExchange(
-                new ExchangeDefinition(exchange(name), "fanout", true, true, true, arguments), refusal[0]));
+                new ExchangeDefinition(
+                        exchange(wanted.name()),
+                        wanted.type(),
+                        wanted.isDurable(),
+                        wanted.isAutoDelete(),
+                        wanted.isInternal(),
+                        wanted.arguments()),
+                refusal[0]));
     }
 
     @Override

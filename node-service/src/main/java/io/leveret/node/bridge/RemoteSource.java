@@ -47,7 +47,7 @@ final class RemoteSource implements Source {
         Channel channel = opened.channel();
         channel.addShutdownListener(cause -> hears.ended(RemoteConnections.reason(cause)));
         try {
-            queue = SourceQueue.declare(new RemoteTopology(channel), plan.from().place(), bindings);
+            queue = SourceQueue.declare(new RemoteTopology(channel), plan, bindings);
             long messages = channel.queueDeclarePassive(queue.name()).getMessageCount();
             if (!isPaused) {
                 consume();

@@ -38,6 +38,7 @@ final class RemoteTarget implements Target {
         channel.getConnection().addBlockedListener(reason -> hears.blocked(true), () -> hears.blocked(false));
         try {
             Topology topology = new RemoteTopology(channel);
+            plan.atTarget().declare(topology);
             String queue = plan.to().queue();
             String exchange = plan.to().exchange();
             if (queue != null) {

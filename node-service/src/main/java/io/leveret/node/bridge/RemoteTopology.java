@@ -1,6 +1,5 @@
 package io.leveret.node.bridge;
 
-import com.rabbitmq.client.BuiltinExchangeType;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -85,8 +84,14 @@ final class RemoteTopology implements Topology {
     }
 
     @Override
-    public void declareRelay(String exchange, Map<String, Object> arguments) throws BridgeException {
-        call(channel -> channel.exchangeDeclare(exchange, BuiltinExchangeType.FANOUT, true, true, true, arguments));
+    public void declareExchange(NewExchange wanted) throws BridgeException {
+        call(channel -> channel.exchangeDeclare(
+                wanted.name(),
+                wanted.type(),
+                wanted.isDurable(),
+                wanted.isAutoDelete(),
+                wanted.isInternal(),
+                wanted.arguments()));
     }
 
     @Override

@@ -12,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 record SourceQueue(String name, @Nullable CopyBindings copy) {
     /** @param bindings the right bindings of a copy now, for the suffix of a relay */
-    static SourceQueue declare(Topology topology, Place place, Function<String, Set<UpstreamBinding>> bindings)
+    static SourceQueue declare(Topology topology, BridgePlan plan, Function<String, Set<UpstreamBinding>> bindings)
             throws BridgeException {
+        String last = plan.atSource().declare(topology);
+        Place place = plan.from().place();
         if (place instanceof Place.Queue wanted) {
+            if (wanted.name().isEmpty() && !last.isEmpty()) {
+                return new SourceQueue(last, null);
+            }
             topology.declareIfMissing(wanted);
             return new SourceQueue(wanted.name(), null);
         } else if (place instanceof Place.Existing existing) {

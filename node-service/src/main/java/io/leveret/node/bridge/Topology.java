@@ -15,7 +15,11 @@ interface Topology {
     boolean hasExchange(String exchange) throws BridgeException;
 
     /** Declares a durable exchange that copies to all its bindings, takes no publishes, and ends with its last binding. */
-    void declareRelay(String exchange, Map<String, Object> arguments) throws BridgeException;
+    default void declareRelay(String exchange, Map<String, Object> arguments) throws BridgeException {
+        declareExchange(new NewExchange(exchange, "fanout", true, true, true, arguments));
+    }
+
+    void declareExchange(NewExchange exchange) throws BridgeException;
 
     void bindQueue(String queue, String exchange, UpstreamBinding binding) throws BridgeException;
 

@@ -5,6 +5,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.Declarations;
 import io.leveret.node.bridge.From;
 import io.leveret.node.bridge.Place;
 import io.leveret.node.bridge.Route;
@@ -33,11 +34,25 @@ public record ShovelDefinition(
         int reconnectSeconds,
         boolean isPaused,
         @Nullable ApiAddress definitions,
-        @Nullable String file)
+        @Nullable String file,
+        Declarations atSource,
+        Declarations atTarget)
         implements BridgePlan {
-    ShovelDefinition definedIn(String newFile) {
+    ShovelDefinition definedIn(String newFile, Declarations source, Declarations target) {
         return new ShovelDefinition(
-                vhost, name, creator, from, to, changes, ackMode, reconnectSeconds, isPaused, definitions, newFile);
+                vhost,
+                name,
+                creator,
+                from,
+                to,
+                changes,
+                ackMode,
+                reconnectSeconds,
+                isPaused,
+                definitions,
+                newFile,
+                source,
+                target);
     }
 
     /** The word of the API: {@code static} or {@code dynamic}. */

@@ -2,6 +2,7 @@ package io.leveret.node.shovel;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.bridge.Declarations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads the file of static shovels: a JSON object with a definition for each name. A definition has the keys of the
- * parameter {@code shovel}, and may name the vhost in which the shovel is listed.
+ * parameter {@code shovel}, and may name the vhost in which the shovel is listed, and what to declare at its ends.
  */
 public final class ShovelFile {
     private static final String VHOST = "vhost";
@@ -34,23 +35,32 @@ public final class ShovelFile {
 
     /** The file cannot be used. The message names the file, the shovel and what is wrong with it. */
     public static final class InvalidFileException extends Exception {
-        InvalidFileException(Path file, String reason) {
+        InvalidFileException(String file, String reason) {
             super(file + ": " + reason);
         }
     }
 
     /** The shovels of a file, in its order. Blocks while it reads. */
     public static List<ShovelDefinition> read(Path file) throws InvalidFileException {
+        try {
+            return read(file.toString(), Files.readString(file));
+        } catch (IOException e) {
+            throw new InvalidFileException(file.toString(), "the file cannot be read");
+        }
+    }
+
+    /** The shovels of a text. @param file where the text is from, for people */
+    public static List<ShovelDefinition> read(String file, String json) throws InvalidFileException {
         List<ShovelDefinition> shovels = new ArrayList<>();
-        for (Map.Entry<?, ?> each : object(file).entrySet()) {
+        for (Map.Entry<?, ?> each : object(file, json).entrySet()) {
             shovels.add(shovel(file, String.valueOf(each.getKey()), each.getValue()));
         }
         return List.copyOf(shovels);
     }
 
-    private static Map<?, ?> object(Path file) throws InvalidFileException {
+    private static Map<?, ?> object(String file, String json) throws InvalidFileException {
         try {
-            if (MAPPER.readValue(Files.readString(file), Object.class) instanceof Map<?, ?> object) {
+            if (MAPPER.readValue(json, Object.class) instanceof Map<?, ?> object) {
                 return object;
             }
         } catch (JacksonException e) {
@@ -58,15 +68,15 @@ public final class ShovelFile {
             throw new InvalidFileException(
                     file,
                     "line " + e.getLocation().getLineNr() + " is not valid JSON, or has a key for the second time");
-        } catch (IOException e) {
-            throw new InvalidFileException(file, "the file cannot be read");
         }
         throw new InvalidFileException(file, "the file must have a JSON object, with a definition for each shovel");
     }
 
-    private static ShovelDefinition shovel(Path file, String name, Object definition) throws InvalidFileException {
+    private static ShovelDefinition shovel(String file, String name, Object definition) throws InvalidFileException {
         List<String> faults = new ArrayList<>();
         Object value = definition;
+        Declarations atSource = Declarations.NONE;
+        Declarations atTarget = Declarations.NONE;
         VhostName vhost = new VhostName("/");
         if (definition instanceof Map<?, ?> given) {
             Map<Object, Object> keys = new LinkedHashMap<>(given);
@@ -79,6 +89,8 @@ public final class ShovelFile {
             if (!"never".equals(keys.getOrDefault(DELETE_AFTER, "never"))) {
                 faults.add(DELETE_AFTER + " must be never, because only this file can delete the shovel");
             }
+            atSource = DeclarationReader.read(keys.remove("src-declarations"), true, faults);
+            atTarget = DeclarationReader.read(keys.remove("dest-declarations"), false, faults);
             value = keys;
         }
         ParameterDefinition parameter = new ParameterDefinition(vhost, ShovelReader.COMPONENT, name, value, null);
@@ -86,6 +98,6 @@ public final class ShovelFile {
         if (!faults.isEmpty()) {
             throw new InvalidFileException(file, "shovel '" + name + "': " + String.join("; ", faults));
         }
-        return Objects.requireNonNull(ShovelReader.read(parameter)).definedIn(file.toString());
+        return Objects.requireNonNull(ShovelReader.read(parameter)).definedIn(file, atSource, atTarget);
     }
 }

@@ -5,6 +5,7 @@ import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
+import io.leveret.node.bridge.Declarations;
 import io.leveret.node.bridge.From;
 import io.leveret.node.bridge.Place;
 import io.leveret.node.bridge.To;
@@ -125,7 +126,9 @@ public final class ShovelReader {
                 (int) number("reconnect-delay", RECONNECT_SECONDS, 0, Integer.MAX_VALUE),
                 flag(PAUSED),
                 definitions(),
-                null);
+                null,
+                Declarations.NONE,
+                Declarations.NONE);
     }
 
     private @Nullable ApiAddress definitions() {

@@ -1,6 +1,7 @@
 package io.leveret.node.tls;
 
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -8,13 +9,14 @@ import javax.net.ssl.SSLEngine;
  * connection, and gets the key of the certificate later, cannot read it.
  */
 public final class TlsProtocols {
-    private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
+    /** The versions that a node can speak. */
+    public static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");
 
     private TlsProtocols() {}
 
     /** Lets an engine offer and accept only these, before its handshake. */
     public static void restrict(SSLEngine engine) {
-        engine.setEnabledProtocols(VERSIONS);
+        engine.setEnabledProtocols(VERSIONS.toArray(String[]::new));
         engine.setEnabledCipherSuites(Arrays.stream(engine.getEnabledCipherSuites())
                 .filter(TlsProtocols::hasForwardSecrecy)
                 .toArray(String[]::new));

@@ -70,7 +70,8 @@ class CopyBindingsTest {
         }
 
         @Override
-        public void declareRelay(String exchange, Map<String, Object> arguments) throws BridgeException {
+        public void declareExchange(NewExchange wanted) throws BridgeException {
+            String exchange = wanted.name();
             call();
             exchanges.add(exchange);
         }

@@ -74,7 +74,11 @@ final class ClassicFormat {
                 String key = prefix + pair.elements().get(0).word();
                 String renamed = RENAMED.getOrDefault(key, key);
                 into.clear(renamed);
-                add(file + ":" + pair.line(), renamed, pair.elements().get(1));
+                try {
+                    add(file + ":" + pair.line(), renamed, pair.elements().get(1));
+                } catch (IllegalArgumentException e) {
+                    faults.add(file + ":" + pair.line() + " " + key + ": " + e.getMessage());
+                }
             } else {
                 faults.add(file + ":" + (each instanceof Tuple tuple ? tuple.line() : 1) + " a setting of " + name
                         + " should be {key, value}");
@@ -90,7 +94,7 @@ final class ClassicFormat {
         if (value.isSimple()) {
             put(place, key, value.word());
         } else if (key.equals("shovel.shovels")) {
-            put(place, key, "a list");
+            put(place, key, ClassicShovels.json(value));
         } else if (value instanceof Tuple tuple) {
             addTuple(place, key, tuple);
         } else if (value instanceof Sequence list) {

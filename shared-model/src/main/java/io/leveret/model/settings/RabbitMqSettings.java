@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *   <li>{@code rabbitmq.conf} or {@code rabbitmq.config}
  *   <li>{@code conf.d/*.conf}, by name
  *   <li>{@code advanced.config}
+ *   <li>{@code rabbitmq-env.conf}
  *   <li>the environment variables {@code RABBITMQ_*}
  *   <li>the environment variables {@code LEVERET_*}
  * </ol>
@@ -72,6 +73,10 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         if (isAbsent) {
             return new RabbitMqSettings(Map.copyOf(environment), List.of());
         }
+        return translate(EnvFile.addTo(environment, host, remarks), host, remarks);
+    }
+
+    private static RabbitMqSettings translate(Map<String, String> environment, String host, Remarks remarks) {
         SettingMap settings = new SettingMap();
         Map<String, String> variables = new HashMap<>();
         SettingFiles files = new SettingFiles(environment, settings, remarks);

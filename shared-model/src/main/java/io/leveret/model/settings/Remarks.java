@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Collects what somebody should know about their settings, and what keeps the process from starting. */
 final class Remarks {
@@ -43,15 +44,19 @@ final class Remarks {
         missing.forEach((reason, settings) -> lines.add("missing: " + named(settings) + ": " + reason));
         if (!withoutEffect.isEmpty()) {
             List<String> parts = new ArrayList<>();
-            withoutEffect.forEach((reason, settings) -> parts.add(named(settings) + " (" + reason + ")"));
-            lines.add("these settings have no effect: " + String.join(", ", parts));
+            withoutEffect.forEach((reason, settings) -> parts.add(
+                    settings.stream().map(Remarks::named).collect(Collectors.joining(", ")) + " (" + reason + ")"));
+            lines.add("these settings have no effect: " + String.join("; ", parts));
         }
         return lines;
     }
 
     private static String named(List<Setting> settings) {
-        Setting first = settings.get(0);
-        String name = first.place().equals(first.key()) ? first.key() : first.place() + " " + first.key();
+        String name = named(settings.get(0));
         return settings.size() == 1 ? name : name + " and " + (settings.size() - 1) + " more";
+    }
+
+    private static String named(Setting setting) {
+        return setting.place().equals(setting.key()) ? setting.key() : setting.place() + " " + setting.key();
     }
 }

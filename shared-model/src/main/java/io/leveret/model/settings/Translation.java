@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Turns settings of RabbitMQ into variables of Leveret, as the catalogue says. */
 final class Translation {
     private static final String VERIFY = "LEVERET_TLS_VERIFY_PEER";
+    private static final String ADMIN_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
     private static final String NONE = "none";
 
     private final Catalogue catalogue = Catalogue.ofKeys();
@@ -22,6 +24,8 @@ final class Translation {
     private final Discovery discovery;
     private boolean hasLoopbackUsers;
     private boolean hasTags;
+    private boolean isAdminPlain;
+    private @Nullable Setting adminTlsPort;
 
     Translation(Map<String, String> variables, Remarks remarks, Discovery discovery) {
         this.variables = variables;
@@ -42,6 +46,7 @@ final class Translation {
             variables.put("LEVERET_DEFAULT_USER_TAGS", tags.isEmpty() ? NONE : String.join(",", tags));
         }
         tls();
+        adminTls();
     }
 
     private void translate(Setting setting) {
@@ -76,6 +81,8 @@ final class Translation {
             discovery.set(setting);
         } else if (key.startsWith("loopback_users")) {
             loopbackUser(key, value);
+        } else if (key.startsWith("ssl_options.versions.")) {
+            tlsVersion(setting);
         } else if (key.startsWith("default_user_tags.")) {
             hasTags = true;
             change(tags, key.substring(key.indexOf('.') + 1), value);
@@ -85,9 +92,11 @@ final class Translation {
                 case "ssl_options.verify" -> variables.put(VERIFY, String.valueOf(value.equals("verify_peer")));
                 case "queue_leader_locator" ->
                     variables.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
-                case "management.ssl.port" -> variables.put("LEVERET_ADMIN_PORT", value);
+                case "management.ssl.port" -> adminTlsPort = setting;
+                case "management.listener.ssl" -> isAdminPlain = value.equals("false");
+                case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
-                    // The certificate of the admin says whether it uses TLS.
+                    // The others ask for what a node does in any case.
                 }
             }
         }
@@ -126,6 +135,29 @@ final class Translation {
         if (!"true".equals(variables.get(VERIFY))) {
             variables.remove("LEVERET_TLS_CA"); // it checks clients only
             variables.remove("LEVERET_TLS_FAIL_IF_NO_PEER_CERT");
+        }
+    }
+
+    private void tlsVersion(Setting setting) {
+        if (List.of("sslv3", "tlsv1", "tlsv1.1").contains(setting.value())) {
+            remarks.missing(setting, "versions before TLS 1.2 are not offered");
+        } else {
+            lists.computeIfAbsent("LEVERET_TLS_VERSIONS", key -> new ArrayList<>())
+                    .add(setting.value());
+        }
+    }
+
+    /** The admin has one port, which speaks HTTPS when it has a certificate. */
+    private void adminTls() {
+        Setting port = adminTlsPort;
+        if (port == null) {
+            if (isAdminPlain) {
+                variables.remove(ADMIN_CERTIFICATE);
+            }
+        } else if (!variables.containsKey(ADMIN_CERTIFICATE)) {
+            remarks.fault(port, "HTTPS needs management.ssl.certfile and management.ssl.keyfile");
+        } else if (variables.put("LEVERET_ADMIN_PORT", port.value()) != null) {
+            remarks.missing(port, "the admin has one port, so the one without TLS stays closed");
         }
     }
 }

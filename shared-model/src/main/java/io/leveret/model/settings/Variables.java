@@ -103,6 +103,8 @@ final class Variables {
                     put(name, "loopback_users", "none");
                 }
             }
+            case "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "RABBITMQ_SERVER_START_ARGS" ->
+                ErlangArguments.read(new Setting(name, name, value), settings, variables, remarks);
             case "RABBITMQ_PLUGINS" -> List.of(value.split("[,;\\s]+")).forEach(each -> plugin(name, each));
             default -> {
                 // These are read where they are needed.
@@ -123,8 +125,8 @@ final class Variables {
 
     private void definitions() {
         String file = given("RABBITMQ_DEFINITIONS_FILE");
-        if (file != null && isYes(environment.getOrDefault("RABBITMQ_LOAD_DEFINITIONS", ""))) {
-            put("RABBITMQ_DEFINITIONS_FILE", "load_definitions", file);
+        if (isYes(environment.getOrDefault("RABBITMQ_LOAD_DEFINITIONS", ""))) {
+            put("RABBITMQ_DEFINITIONS_FILE", "load_definitions", file == null ? "/app/load_definition.json" : file);
         }
     }
 
@@ -153,7 +155,7 @@ final class Variables {
 
     private void plugin(String place, String name) {
         if (!name.isEmpty() && !PLUGINS_PRESENT.contains(name)) {
-            remarks.missing(new Setting(place, name, ""), "Leveret does not have this plugin");
+            remarks.missing(new Setting(place, place, name), "Leveret does not have the plugin " + name);
         }
     }
 

@@ -162,6 +162,50 @@ class RabbitMqSettingsTest {
     }
 
     @Test
+    void theEnvironmentWinsOverItsFile() throws IOException {
+        write("rabbitmq-env.conf", """
+                NODENAME=hare@$(hostname -s) # a comment
+                NODE_PORT=5673
+                BASE='/srv/$mq'
+                export RABBITMQ_MNESIA_BASE="${BASE}/my \\"data\\""
+                ulimit -n 65536
+                """);
+        environment.put("RABBITMQ_NODE_PORT", "5674");
+        assertThat(read().environment())
+                .containsEntry("LEVERET_NODE_NAME", "hare@mq1")
+                .containsEntry("LEVERET_AMQP_PORT", "5674")
+                .containsEntry("LEVERET_DATA", "/srv/$mq/my \"data\"");
+        assertThat(read().remarks()).singleElement().asString().contains("rabbitmq-env.conf:5 ulimit");
+    }
+
+    @Test
+    void whatNeedsAShellIsRefused() throws IOException {
+        write("rabbitmq-env.conf", "NODENAME=\"a@$(cat /name)\"\n. /other\nNODE_PORT=${PORT:-1}\n");
+        assertThatThrownBy(this::read).hasMessageContainingAll("conf:1 no shell", "conf:2 no shell", "conf:3 no shell");
+    }
+
+    @Test
+    void argumentsForErlangAreSettings() {
+        environment.put(
+                "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
+                "+P 1000 -rabbit log_levels [{default,error}] disk_free_limit 2147483648 -setcookie hares +A 4");
+        assertThat(read().environment())
+                .containsEntry("LEVERET_LOG_LEVEL", "error")
+                .containsEntry("LEVERET_DISK_FREE_LIMIT", "2147483648")
+                .containsEntry("LEVERET_SECRET", Cookie.secret("hares"));
+        assertThat(read().remarks()).singleElement().asString().contains("+P", "+A");
+    }
+
+    @Test
+    void thePortForHttpsNeverSpeaksHttp() throws IOException {
+        write("rabbitmq.conf", "management.ssl.port = 15671\nmanagement.tcp.port = 15672\n");
+        assertThatThrownBy(this::read).hasMessageContaining("rabbitmq.conf:1 management.ssl.port: HTTPS needs");
+        write("conf.d/tls.conf", "management.ssl.certfile = /c\n");
+        assertThat(value("LEVERET_ADMIN_PORT")).isEqualTo("15671");
+        assertThat(read().remarks()).singleElement().asString().contains("stays closed");
+    }
+
+    @Test
     void namesTheLineOfABrokenTerm() throws IOException {
         write("rabbitmq.config", "[{rabbit, [\n  {heartbeat, 60}\n  {channel_max, 5}]}].");
 

@@ -120,6 +120,7 @@ public final class AmqpServer implements AutoCloseable {
         SSLEngine engine = tls.contexts().get().createSSLEngine();
         engine.setUseClientMode(false);
         TlsProtocols.restrict(engine);
+        engine.setEnabledProtocols(tls.versions().toArray(String[]::new));
         switch (tls.clientCertificates()) {
             case NEEDED -> engine.setNeedClientAuth(true);
             case WANTED -> engine.setWantClientAuth(true);

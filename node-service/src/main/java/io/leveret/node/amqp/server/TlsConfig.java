@@ -20,6 +20,7 @@ public record TlsConfig(
         Supplier<SSLContext> contexts,
         ClientCertificates clientCertificates,
         LoginFrom loginFrom,
+        List<String> versions,
         Executor handshakes) {
 
     /** Whether clients are asked for a certificate. A certificate must be signed by a configured authority. */

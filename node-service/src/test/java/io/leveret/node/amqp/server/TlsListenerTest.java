@@ -12,6 +12,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.tls.TlsProtocols;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
@@ -72,6 +73,7 @@ class TlsListenerTest {
                         context::get,
                         asked,
                         loginFrom,
+                        TlsProtocols.VERSIONS,
                         handshakes)));
     }
 

@@ -1,0 +1,58 @@
+package io.leveret.node.bridge;
+
+import java.util.List;
+
+/**
+ * What a bridge declares at one of its ends, each time it connects. Queues and exchanges that exist stay as they are. As in
+ * AMQP, the broker names a queue that is declared without a name, and an empty name later means the last declared queue.
+ */
+public record Declarations(List<Step> steps) {
+    /** Nothing is declared. */
+    public static final Declarations NONE = new Declarations(List.of());
+
+    /** One declaration. */
+    public sealed interface Step {}
+
+    /** A queue. One without a name ends with the bridge. */
+    public record OfQueue(Place.Queue queue) implements Step {}
+
+    /** A binding of a queue, or of another exchange. */
+    public record OfBinding(String source, String destination, boolean isToQueue, UpstreamBinding binding)
+            implements Step {}
+
+    /** An exchange. */
+    public record OfExchange(NewExchange exchange) implements Step {}
+
+    /** @return the name of the last queue; empty if there is none */
+    String declare(Topology topology) throws BridgeException {
+        String last = "";
+        for (Step each : steps) {
+            if (each instanceof OfQueue step) {
+                last = declare(topology, step.queue());
+            } else if (each instanceof OfBinding step) {
+                bind(topology, step, last);
+            } else if (each instanceof OfExchange step
+                    && !topology.hasExchange(step.exchange().name())) {
+                topology.declareExchange(step.exchange());
+            }
+        }
+        return last;
+    }
+
+    private static String declare(Topology topology, Place.Queue queue) throws BridgeException {
+        if (queue.name().isEmpty()) {
+            return topology.declareOwnQueue(queue.arguments());
+        }
+        topology.declareIfMissing(queue);
+        return queue.name();
+    }
+
+    private static void bind(Topology topology, OfBinding step, String lastQueue) throws BridgeException {
+        if (step.isToQueue()) {
+            topology.bindQueue(
+                    step.destination().isEmpty() ? lastQueue : step.destination(), step.source(), step.binding());
+        } else {
+            topology.bindExchange(step.destination(), step.source(), step.binding());
+        }
+    }
+}

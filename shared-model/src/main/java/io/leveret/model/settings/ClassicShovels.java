@@ -1,0 +1,136 @@
+package io.leveret.model.settings;
+
+import io.leveret.model.settings.Term.Atom;
+import io.leveret.model.settings.Term.Digits;
+import io.leveret.model.settings.Term.Sequence;
+import io.leveret.model.settings.Term.Tuple;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Translates the static shovels of {@code advanced.config} into the JSON that a node reads. The node checks the values. */
+final class ClassicShovels {
+    /** The keys of the two ends have these prefixes in JSON. Versions before 3.7 wrote the plural. */
+    private static final Map<String, String> ENDS =
+            Map.of("source", "src-", "sources", "src-", "destination", "dest-", "destinations", "dest-");
+
+    private static final Map<String, String> PUBLISH_FIELDS =
+            Map.of("exchange", "dest-exchange", "routing_key", "dest-exchange-key");
+
+    private ClassicShovels() {}
+
+    /** @throws IllegalArgumentException when a term has the wrong shape */
+    static String json(Term shovels) {
+        Map<String, String> all = new LinkedHashMap<>();
+        properties(shovels).forEach((name, shovel) -> {
+            Map<String, String> keys = new LinkedHashMap<>();
+            add("", shovel, keys);
+            all.put(name, object(keys));
+        });
+        return object(all);
+    }
+
+    private static void add(String prefix, Term settings, Map<String, String> keys) {
+        properties(settings).forEach((key, value) -> {
+            String end = ENDS.get(key);
+            if (end != null) {
+                add(end, value, keys);
+                return;
+            }
+            String name = prefix + key.replace('_', '-');
+            switch (key) {
+                case "uris", "brokers", "broker" ->
+                    keys.put(prefix + "uri", value.isSimple() ? value(value) : list(value, ClassicShovels::value));
+                case "queue" -> keys.put(prefix.isEmpty() ? "src-queue" : name, value(value));
+                case "declarations" -> keys.put(name, list(value, ClassicShovels::declaration));
+                case "publish_fields" ->
+                    properties(value)
+                            .forEach((field, given) ->
+                                    keys.put(PUBLISH_FIELDS.getOrDefault(field, field), value(given)));
+                case "ack_mode" -> keys.put(name, quoted(value.word().replace('_', '-')));
+                case "reconnect_delay" ->
+                    keys.put(
+                            name,
+                            value instanceof Digits
+                                    ? String.valueOf((long) Math.ceil(Double.parseDouble(value.word())))
+                                    : value(value));
+                default -> keys.put(name, value(value));
+            }
+        });
+    }
+
+    /** A method with its fields, or its name alone. */
+    private static String declaration(Term term) {
+        Map.Entry<String, Term> method = property(term);
+        Map<String, String> fields = term.isSimple() ? new LinkedHashMap<>() : values(method.getValue());
+        fields.put("method", quoted(method.getKey()));
+        return object(fields);
+    }
+
+    private static String value(Term term) {
+        if (!term.isSimple()) {
+            return object(values(term));
+        }
+        if (term instanceof Digits) {
+            return new BigDecimal(term.word()).toString();
+        }
+        return term instanceof Atom && List.of("true", "false").contains(term.word())
+                ? term.word()
+                : quoted(term.word());
+    }
+
+    private static Map<String, String> values(Term list) {
+        Map<String, String> values = new LinkedHashMap<>();
+        properties(list).forEach((key, value) -> values.put(key, value(value)));
+        return values;
+    }
+
+    private static Map<String, Term> properties(Term list) {
+        Map<String, Term> properties = new LinkedHashMap<>();
+        elements(list).stream()
+                .map(ClassicShovels::property)
+                .forEach(each -> properties.put(each.getKey(), each.getValue()));
+        return properties;
+    }
+
+    /** A key alone means true. An argument has its type between key and value. */
+    private static Map.Entry<String, Term> property(Term term) {
+        if (term instanceof Atom) {
+            return Map.entry(term.word(), new Atom("true"));
+        }
+        if (term instanceof Tuple tuple && tuple.elements().size() > 1) {
+            List<Term> parts = tuple.elements();
+            return Map.entry(parts.get(0).word(), parts.get(parts.size() - 1));
+        }
+        throw new IllegalArgumentException("shovels and their settings should be {key, value}");
+    }
+
+    private static List<Term> elements(Term list) {
+        if (list instanceof Sequence sequence) {
+            return sequence.elements();
+        }
+        throw new IllegalArgumentException(
+                "shovels, their settings and their declarations should be lists in brackets");
+    }
+
+    private static String list(Term list, Function<Term, String> element) {
+        return elements(list).stream().map(element).collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String object(Map<String, String> members) {
+        return members.entrySet().stream()
+                .map(each -> quoted(each.getKey()) + ":" + each.getValue())
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    private static String quoted(String text) {
+        return text.codePoints()
+                .mapToObj(each -> each < ' ' || each == '"' || each == '\\'
+                        ? "\\u%04x".formatted(each)
+                        : Character.toString(each))
+                .collect(Collectors.joining("", "\"", "\""));
+    }
+}
