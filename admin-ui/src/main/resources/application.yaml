@@ -85,6 +85,15 @@ management:
       exposure:
         include: health
 logging:
+  # These libraries would fill the log of every start with lines that no operator can act on.
+  level:
+    com.zaxxer.hikari: warn
+    org.apache.catalina: warn
+    org.flywaydb: error
+    org.hibernate: warn
+    org.hibernate.orm.deprecation: error
+    org.springframework: warn
+    org.springframework.boot.tomcat: info
   pattern:
     # Names may contain line breaks and other control characters. The log shows a question mark.
     console: >-
