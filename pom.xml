@@ -26,6 +26,7 @@
     <module>node-service</module>
     <module>admin-ui</module>
     <module>leveretctl</module>
+    <module>deploy/debian</module>
     <module>system-tests</module>
   </modules>
 
@@ -60,6 +61,8 @@
     <!-- Last Checkstyle that runs on JDK 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
+    <!-- Builds the package for Debian in Java, so that the build needs no dpkg. -->
+    <jdeb.version>1.14</jdeb.version>
     <jacoco.version>0.8.13</jacoco.version>
   </properties>
 
@@ -211,6 +214,16 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>ApplicationsIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only ContainersIT and DebianIT, which no other build runs: docs/containers.md. -->
+      <id>containers</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>ContainersIT,DebianIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>

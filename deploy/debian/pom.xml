@@ -1,0 +1,94 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.leveret</groupId>
+    <artifactId>leveret</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>debian</artifactId>
+  <packaging>pom</packaging>
+  <description>The package for Debian: docs/debian.md.</description>
+  <properties>
+    <top>${project.basedir}/../..</top>
+  </properties>
+  <dependencies>
+    <!-- Maven builds these first. -->
+    <dependency><groupId>io.leveret</groupId><artifactId>node-service</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.leveret</groupId><artifactId>admin-ui</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.leveret</groupId><artifactId>leveretctl</artifactId><version>${project.version}</version></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.vafer</groupId>
+        <artifactId>jdeb</artifactId>
+        <version>${jdeb.version}</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>jdeb</goal></goals>
+            <configuration>
+              <skipPOMs>false</skipPOMs>
+              <deb>${project.build.directory}/leveret.deb</deb>
+              <controlDir>${project.basedir}/src/control</controlDir>
+              <!-- The time of the build takes the place of SNAPSHOT, so that a later build is an upgrade. -->
+              <snapshotExpand>true</snapshotExpand>
+              <!-- Jars are compressed already. -->
+              <compression>none</compression>
+              <dataSet>
+                <data>
+                  <type>file</type><src>${top}/node-service/target/node-service-${project.version}.jar</src>
+                  <dst>/usr/share/leveret/node-service.jar</dst>
+                </data>
+                <data>
+                  <type>file</type><src>${top}/admin-ui/target/admin-ui-${project.version}.jar</src>
+                  <dst>/usr/share/leveret/admin-ui.jar</dst>
+                </data>
+                <data>
+                  <type>file</type><src>${top}/LICENSE</src>
+                  <dst>/usr/share/doc/leveret/copyright</dst>
+                </data>
+                <data>
+                  <type>directory</type><src>${top}/leveretctl/target</src><includes>*.jar,lib/*.jar</includes>
+                  <mapper><type>perm</type><prefix>/usr/share/leveret/leveretctl</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type><src>${top}/bin</src><includes>run-node,run-admin,leveretctl</includes>
+                  <mapper><type>perm</type><prefix>/usr/share/leveret/bin</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type><src>${project.basedir}/src/bin</src>
+                  <mapper><type>perm</type><prefix>/usr/share/leveret/bin</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type><src>${project.basedir}/src/systemd</src>
+                  <mapper><type>perm</type><prefix>/lib/systemd/system</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type><src>${project.basedir}/src/etc</src><conffile>true</conffile>
+                  <mapper><type>perm</type><prefix>/etc/leveret</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>directory</type><src>${top}/docs</src><includes>*.md</includes>
+                  <mapper><type>perm</type><prefix>/usr/share/doc/leveret</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
+                  <type>link</type><linkName>/usr/bin/leveretctl</linkName><linkTarget>/usr/share/leveret/bin/launch</linkTarget>
+                </data>
+                <data>
+                  <type>link</type><linkName>/usr/sbin/leveret-node</linkName><linkTarget>/usr/share/leveret/bin/launch</linkTarget>
+                </data>
+                <data>
+                  <type>link</type><linkName>/usr/sbin/leveret-admin</linkName><linkTarget>/usr/share/leveret/bin/launch</linkTarget>
+                </data>
+              </dataSet>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
