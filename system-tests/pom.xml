@@ -62,6 +62,9 @@
             <!-- The profile "applications" runs it: docs/applications.md. -->
             <exclude>**/ApplicationsIT.java</exclude>
             <exclude>**/ForeignSuitesIT.java</exclude>
+            <!-- The profile "containers" runs these. -->
+            <exclude>**/ContainersIT.java</exclude>
+            <exclude>**/DebianIT.java</exclude>
           </excludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>

@@ -9,9 +9,15 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /**
  * A Docker engine for one test, with a network of its own. The script {@code src/test/docker/engine} runs it. It stops
@@ -24,6 +30,7 @@ final class DockerEngine implements AutoCloseable {
 
     private static final int END_SECONDS_MAX = 60;
 
+    private final long start = System.nanoTime();
     private final Path folder;
     private final Process process;
     private final String address;
@@ -34,10 +41,25 @@ final class DockerEngine implements AutoCloseable {
         this.address = address;
     }
 
-    /**
-     * @param folder the folder for images, containers and logs; its path must be short, because it contains a socket
-     */
-    static DockerEngine start(Path folder) throws Exception {
+    /** An engine in which the Dockerfile gets the jars of this build, which saves minutes. */
+    static DockerEngine withBuiltJars() throws Exception {
+        return start().standIn("small");
+    }
+
+    /** An engine in which the Dockerfile compiles the sources. It also has Prometheus, and a Debian with systemd. */
+    static DockerEngine withMaven() throws Exception {
+        return start().standIn("large");
+    }
+
+    private static DockerEngine start() throws Exception {
+        Requirement.met(
+                "a Docker engine needs root, and Debian's docker.io, docker-compose, debootstrap, iptables and iproute2",
+                "/bin/sh",
+                "-c",
+                "PATH=$PATH:/usr/sbin:/sbin; [ $(id -u) = 0 ] && type dockerd docker docker-compose debootstrap iptables ip");
+        // The path must be short, because the folder contains a socket.
+        Path folder = Files.createTempDirectory(
+                Files.createDirectories(Cluster.HOME.resolve("system-tests/target/docker")), "");
         Process process = new ProcessBuilder(SCRIPTS.resolve("engine").toString(), folder.toString())
                 .redirectError(folder.resolve("engine.err").toFile())
                 .start();
@@ -54,10 +76,35 @@ final class DockerEngine implements AutoCloseable {
         return address;
     }
 
-    /** Loads the base image of the Dockerfiles into the engine. */
-    void importBaseImage() throws Exception {
-        String file = run(Map.of(), SCRIPTS.resolve("base-image").toString()).strip();
-        run(Map.of(), "docker", "import", file, "eclipse-temurin:17-jre");
+    private DockerEngine standIn(String size) throws Exception {
+        run(Map.of(), SCRIPTS.resolve("stand-ins").toString(), size, System.getProperty("localRepository", ""));
+        tell("base images");
+        return this;
+    }
+
+    /** Prints the time of a step. */
+    void tell(String step) {
+        System.out.printf(
+                "%d s: %s%n", Duration.ofNanos(System.nanoTime() - start).toSeconds(), step);
+    }
+
+    /** Adds to the file of logs that stays after the test. */
+    void keep(String logs) throws IOException {
+        Files.writeString(folder.resolve("containers.log"), logs, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    /** Waits long enough for six JVMs that start at the same time on a machine with two cores. */
+    ConditionFactory await(String what) {
+        return Awaitility.await(what + ", see " + folder)
+                .atMost(Duration.ofMinutes(5))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions();
+    }
+
+    String docker(String... words) throws Exception {
+        return run(
+                Map.of(), Stream.concat(Stream.of("docker"), Stream.of(words)).toArray(String[]::new));
     }
 
     /** Runs a command with this engine and returns its output. The command must succeed. */
@@ -79,12 +126,17 @@ final class DockerEngine implements AutoCloseable {
         return said;
     }
 
+    /** Stops the engine, and with it all containers, networks and mounts. The logs stay. */
     @Override
     public void close() throws IOException, InterruptedException {
         process.getOutputStream().close();
         if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
+        }
+        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+            files.sorted(Comparator.reverseOrder())
+                    .forEach(each -> each.toFile().delete());
         }
     }
 }

@@ -1,13 +1,14 @@
 package io.leveret.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
 
 /** RabbitMQ's own script, as Debian has it, against the admin. */
 @Order(1)
@@ -37,7 +38,8 @@ class RabbitmqadminIT {
         run("import " + folder.resolve("all.json"));
 
         assertThat(run("list queues name policy")).contains("script.q\tscript");
-        assertThat(run("publish exchange=amq.topic routing_key=script.1 payload=hello")).doesNotContain("NOT routed");
+        assertThat(run("publish exchange=amq.topic routing_key=script.1 payload=hello"))
+                .doesNotContain("NOT routed");
         assertThat(run("get queue=script.q ackmode=ack_requeue_false")).contains("hello");
         assertThat(run("list nodes")).contains(Cluster.name(3));
     }

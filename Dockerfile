@@ -1,0 +1,36 @@
+# The one image of Leveret: node, admin and command line. docs/containers.md says how to use it.
+FROM maven:3.9-eclipse-temurin-17 AS build
+WORKDIR /src
+ENV BUILD="mvn -B -ntp -Pquick -Dmaven.test.skip -pl node-service,admin-ui,leveretctl -am package"
+
+# A build without sources downloads all libraries and plugins. Its layer is kept until a pom changes.
+COPY pom.xml ./
+COPY shared-model/pom.xml shared-model/
+COPY node-service/pom.xml node-service/
+COPY admin-ui/pom.xml admin-ui/
+COPY leveretctl/pom.xml leveretctl/
+COPY deploy/debian/pom.xml deploy/debian/
+COPY system-tests/pom.xml system-tests/
+RUN $BUILD && rm -rf ./*/target
+
+COPY . .
+RUN $BUILD && deploy/docker/lay-out /layers && rm -rf ./*/target
+
+FROM eclipse-temurin:17-jre-noble
+# The user and the folders are those of RabbitMQ's image, so that its volumes and mounts fit. Any user may write to the folders,
+# because some platforms choose the user themselves. The files in them are for their owner only.
+RUN groupadd --system --gid 999 rabbitmq \
+ && useradd --system --uid 999 --gid 999 --home-dir /var/lib/rabbitmq rabbitmq \
+ && install -d -o 999 -g 999 -m 1777 /var/lib/rabbitmq /var/lib/rabbitmq/mnesia /var/lib/leveret-secret \
+ && install -d -o 999 -g 999 /etc/rabbitmq /etc/rabbitmq/conf.d \
+ && echo 'loopback_users.guest = false' >/etc/rabbitmq/conf.d/10-defaults.conf
+COPY --from=build /layers/libraries /
+COPY --from=build /layers/leveret /
+RUN /opt/leveret/bin/archive-classes
+
+ENV LEVERET_CONFIG_DIR=/etc/rabbitmq LEVERET_STATE_DIR=/var/lib/rabbitmq LEVERET_CTL_LIB=/opt/leveret/leveretctl LANG=C.UTF-8
+USER 999:999
+VOLUME /var/lib/rabbitmq
+EXPOSE 5671 5672 15671 15672 15692
+ENTRYPOINT ["/usr/local/bin/docker-entrypoint.sh"]
+CMD ["rabbitmq-server"]
