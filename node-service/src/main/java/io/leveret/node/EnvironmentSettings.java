@@ -41,6 +41,15 @@ record EnvironmentSettings(Map<String, String> environment) {
         return own(name, text(name, fallback));
     }
 
+    /** As {@link #ownAddress}, but the name may have several addresses here. */
+    String firstOwnAddress(String name, String fallback) {
+        try {
+            return OwnAddresses.ofThisMachine().findFirst(text(name, fallback));
+        } catch (UnknownHostException e) {
+            throw new ConfigException(name + ": " + e.getMessage());
+        }
+    }
+
     private static String own(String name, String host) {
         try {
             return OwnAddresses.ofThisMachine().find(host);

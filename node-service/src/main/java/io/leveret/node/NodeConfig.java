@@ -71,16 +71,18 @@ public record NodeConfig(
         EnvironmentSettings settings = new EnvironmentSettings(environment);
         NodeName name = new NodeName(settings.text("LEVERET_NODE_NAME", "rabbit1@localhost"));
         List<MemberAddress> members = members(settings.text("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
+        DiscoverySettings discovery = DiscoverySettings.read(settings);
+        boolean isAlone = members.size() == 1 && !discovery.namesOthers();
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
         return new NodeConfig(
                 name,
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
                 members,
-                DiscoverySettings.read(settings),
+                discovery,
                 AmqpSettings.read(settings),
                 MetricsSettings.read(settings),
-                clusterInterface(settings),
+                clusterInterface(settings, isAlone),
                 netTickTime,
                 settings.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
                 settings.seconds("LEVERET_PUBLISH_DEADLINE_SECONDS", 20),
@@ -93,23 +95,26 @@ public record NodeConfig(
                 settings.shovels(),
                 FirstStart.read(settings, name.value()),
                 TlsSettings.read(settings),
-                standby(settings, members));
+                standby(settings, members.get(0), isAlone));
     }
 
-    private static @Nullable StandbySettings standby(EnvironmentSettings settings, List<MemberAddress> members) {
+    private static @Nullable StandbySettings standby(
+            EnvironmentSettings settings, MemberAddress self, boolean isAlone) {
         Duration lease = settings.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, STANDBY_SECONDS_MAX);
         Duration margin = settings.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, STANDBY_SECONDS_MAX);
         if (!settings.flag("LEVERET_STANDBY")) {
             return null;
         }
-        if (members.size() > 1 || DiscoverySettings.read(settings).namesOthers()) {
+        if (!isAlone) {
             throw new ConfigException("LEVERET_STANDBY: a node of a cluster has no standby; its queues are mirrored");
         }
-        return new StandbySettings(lease, margin, members.get(0).control());
+        return new StandbySettings(lease, margin, self.control());
     }
 
-    private static String clusterInterface(EnvironmentSettings settings) {
-        String address = settings.ownAddress("LEVERET_CLUSTER_INTERFACE", "127.0.0.1");
+    /** @param isAlone then a container in two networks need not say in which one the other nodes are */
+    private static String clusterInterface(EnvironmentSettings settings, boolean isAlone) {
+        String name = "LEVERET_CLUSTER_INTERFACE";
+        String address = isAlone ? settings.firstOwnAddress(name, "127.0.0.1") : settings.ownAddress(name, "127.0.0.1");
         if (address.equals("0.0.0.0") || address.equals("0:0:0:0:0:0:0:0")) {
             throw new ConfigException("LEVERET_CLUSTER_INTERFACE: " + address
                     + " is every address of this machine; give the one that only the nodes and the admin reach");

@@ -54,11 +54,20 @@ public final class OwnAddresses {
      *     gives the reason
      */
     public String find(String host) throws UnknownHostException {
+        return only(host, await(host));
+    }
+
+    /** As {@link #find}, but of several addresses the first counts, which is the one that a local caller gets. */
+    public String findFirst(String host) throws UnknownHostException {
+        return await(host).get(0).getHostAddress();
+    }
+
+    private List<InetAddress> await(String host) throws UnknownHostException {
         long start = clock.nanoTime();
         while (true) {
             Found found = look(host);
             if (!found.here().isEmpty()) {
-                return only(host, found.here());
+                return found.here();
             }
             if (isLiteral(host) || clock.nanoTime() - start >= LOOK_UP_NANOS_MAX || !pause()) {
                 throw new UnknownHostException(

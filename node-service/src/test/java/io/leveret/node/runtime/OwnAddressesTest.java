@@ -86,6 +86,11 @@ class OwnAddressesTest {
         assertThat(container.pauses).isEqualTo(5);
     }
 
+    @Test
+    void aNodeThatIsAloneTakesTheFirstOfSeveralAddresses() throws UnknownHostException {
+        assertThat(addresses.findFirst("two-networks")).isEqualTo("172.18.0.2");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
