@@ -92,7 +92,7 @@ record PartSettings(
                         .toList(),
                 config.clusterInterface(),
                 MetadataFolder.in(data),
-                clusterName(),
+                clusterName("cluster"),
                 config.pauseAfter());
         return new MetadataSettings(
                 usual.node(),
@@ -109,10 +109,10 @@ record PartSettings(
 
     /**
      * The cluster name is a hash of the secret. So nodes with different secrets never connect, and the name does not
-     * reveal the secret.
+     * reveal the secret. Raft's name is its password, so Hazelcast has another one.
      */
-    private String clusterName() {
-        byte[] named = ("leveret cluster " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
+    private String clusterName(String purpose) {
+        byte[] named = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(named);
             return "leveret-" + HexFormat.of().formatHex(digest, 0, CLUSTER_NAME_BYTES);
@@ -164,7 +164,7 @@ record PartSettings(
                 roster.members().stream()
                         .map(each -> each.host() + ":" + each.hazelcastPort())
                         .toList(),
-                clusterName());
+                clusterName("members"));
     }
 
     ReplicationSettings replication() {

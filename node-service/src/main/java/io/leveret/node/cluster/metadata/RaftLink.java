@@ -118,6 +118,8 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     private static Parameters parameters(MetadataSettings settings) {
         Parameters parameters = new Parameters();
+        RaftGuard guard = new RaftGuard(groupId(settings.clusterName(), 0));
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
         MetadataSettings.Tls tls = settings.tls();
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.authorities(), true));
@@ -301,7 +303,9 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     }
 
     private List<RaftGroupId> groups(RaftPeerId peer) throws IOException {
-        RaftClientReply reply = call(new GroupListRequest(client, peer, groupId, calls.incrementAndGet()));
+        // The first generation is the password: see RaftGuard.
+        RaftClientReply reply =
+                call(new GroupListRequest(client, peer, groupId(clusterName, 0), calls.incrementAndGet()));
         return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
     }
 

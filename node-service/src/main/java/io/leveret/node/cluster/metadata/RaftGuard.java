@@ -1,0 +1,54 @@
+package io.leveret.node.cluster.metadata;
+
+import java.security.MessageDigest;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Keeps callers without the secret out of Raft. Ratis has no password, but each call must name the group, and the id of the
+ * group is made from the secret. Two calls need no such id: one lists the groups, and one adds a group. This refuses them.
+ *
+ * @param password the group that a caller must name to get the list
+ */
+record RaftGuard(RaftGroupId password) implements ServerInterceptor {
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private boolean isRefused;
+
+            @Override
+            public void onMessage(Q message) {
+                if (isAllowed(message)) {
+                    super.onMessage(message);
+                } else if (!isRefused) {
+                    isRefused = true;
+                    call.close(Status.PERMISSION_DENIED.withDescription("not a node of this cluster"), new Metadata());
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isRefused) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private boolean isAllowed(Object message) {
+        if (message instanceof GroupListRequestProto list) {
+            return MessageDigest.isEqual(
+                    password.toByteString().toByteArray(),
+                    list.getRpcRequest().getRaftGroupId().getId().toByteArray());
+        }
+        return !(message instanceof GroupManagementRequestProto);
+    }
+}
