@@ -236,7 +236,7 @@ class DefinitionFilesTest {
     @Test
     void aRefusedFileNamesAllFaultsAndChangesNothing() throws Exception {
         JsonNode before = export();
-        expect(400, "vhosts[1]: refused: no name", post("", "09-vhost-without-name"));
+        expect(400, "vhosts[1]: refused: no name (the field is undefined)", post("", "09-vhost-without-name"));
         Reply refused = post("", "14-not-a-hash");
         expect(400, "users[0].password_hash 'app': refused: not a hash", refused);
         expect(400, "vhost 'application' does not exist", refused);

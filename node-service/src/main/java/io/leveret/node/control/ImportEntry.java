@@ -41,8 +41,10 @@ final class ImportEntry {
     String text(String member) {
         JsonNode value = json.path(member);
         if (!value.isString()) {
+            // Scripts look for the word that RabbitMQ has for this.
+            String missing = "no " + member + " (the field is undefined)";
             throw new IllegalArgumentException(
-                    json.hasNonNull(member) ? "the " + member + " must be a string" : "no " + member);
+                    json.hasNonNull(member) ? "the " + member + " must be a string" : missing);
         }
         return value.stringValue();
     }
