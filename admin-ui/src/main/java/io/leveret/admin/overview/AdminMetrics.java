@@ -1,7 +1,11 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.security.OpenToAll;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -19,6 +23,24 @@ class AdminMetrics {
 
     AdminMetrics(PrometheusMeterRegistry meters) {
         this.meters = meters;
+    }
+
+    /** Spring gives its timer of requests no help text, which promtool objects to. */
+    @Bean
+    static MeterFilter describedRequests() {
+        return new MeterFilter() {
+            @Override
+            public Meter.Id map(Meter.Id id) {
+                return id.getName().equals("http.server.requests")
+                        ? new Meter.Id(
+                                id.getName(),
+                                Tags.of(id.getTags()),
+                                id.getBaseUnit(),
+                                "Time of requests to the HTTP API and the pages",
+                                id.getType())
+                        : id;
+            }
+        };
     }
 
     @OpenToAll
