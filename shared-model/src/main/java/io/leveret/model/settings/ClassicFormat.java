@@ -14,7 +14,14 @@ import java.util.stream.Collectors;
  */
 final class ClassicFormat {
     /** Applications whose settings have no prefix, or another one, in {@code rabbitmq.conf}. */
-    private static final Map<String, String> PREFIXES = Map.of("rabbit", "", "kernel", "kernel.", "mnesia", "mnesia.");
+    private static final Map<String, String> PREFIXES = Map.ofEntries(
+            Map.entry("rabbit", ""),
+            Map.entry("kernel", "kernel."),
+            Map.entry("mnesia", "mnesia."),
+            Map.entry("rabbitmq_auth_backend_ldap", "auth_ldap."),
+            Map.entry("rabbitmq_auth_backend_http", "auth_http."),
+            Map.entry("rabbitmq_auth_backend_oauth2", "auth_oauth2."),
+            Map.entry("rabbitmq_auth_backend_cache", "auth_cache."));
 
     private static final Map<String, String> RENAMED = Map.ofEntries(
             Map.entry("tcp_listeners", "listeners.tcp"),
