@@ -3,9 +3,11 @@ package io.leveret.node.cluster.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.LocalReplica;
+import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,6 +57,11 @@ class SlowMirrorTest {
             toOther.publish(1000, "o", true);
             await().until(() -> toOther.confirmed.size() == 1000 && consumer.deliveries.size() == 10);
             assertThat(toSlow.confirmed).isEmpty();
+            LocalReplicas leaders = cluster.node("a").replicas;
+            QueueName name = cluster.placement(slow).queue();
+            await().until(
+                            () -> leaders.status(name).toCompletableFuture().get(),
+                            status -> !status.stall().isZero());
 
             stall.countDown();
             await().until(() -> toSlow.confirmed.size() == COUNT);
