@@ -51,6 +51,8 @@
     <amqp-client.version>5.28.0</amqp-client.version>
     <!-- Newer than the one that Spring Boot manages, for the browsers of today. -->
     <selenium.version>4.52.0</selenium.version>
+    <!-- Carries Helm as a native library, so that the test of the chart needs no program. -->
+    <helm-java.version>0.0.15</helm-java.version>
     <jspecify.version>1.0.0</jspecify.version>
     <archunit.version>1.4.1</archunit.version>
     <!-- Last Error Prone that runs on JDK 17. -->
@@ -79,6 +81,7 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
+      <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm-java.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -1,0 +1,38 @@
+# A secret, because lines of configuration often have passwords.
+apiVersion: v1
+kind: Secret
+{{ include "leveret.metadata" (dict "root" . "suffix" "-config") }}
+stringData:
+  rabbitmq.conf: |
+    cluster_name = {{ .Values.clustering.name | default (include "leveret.fullname" .) }}
+    cluster_formation.peer_discovery_backend = k8s
+    cluster_formation.k8s.hostname_suffix = .{{ include "leveret.domain" . }}
+    cluster_formation.target_cluster_size_hint = {{ max 1 .Values.replicaCount }}
+    queue_master_locator = min-masters
+    listeners.tcp.default = {{ .Values.containerPorts.amqp }}
+    management.tcp.port = {{ .Values.containerPorts.manager }}
+    {{- if or .Values.auth.enableLoopbackUser (eq .Values.auth.username "guest") }}
+    loopback_users.{{ .Values.auth.username }} = {{ .Values.auth.enableLoopbackUser }}
+    {{- end }}
+    {{- if .Values.metrics.enabled }}
+    prometheus.tcp.port = {{ .Values.containerPorts.metrics }}
+    {{- end }}
+    {{- if .Values.auth.tls.enabled }}
+    listeners.ssl.default = {{ .Values.containerPorts.amqpTls }}
+    ssl_options.certfile = /etc/leveret-tls/tls.crt
+    ssl_options.keyfile = /etc/leveret-tls/tls.key
+    ssl_options.cacertfile = /etc/leveret-tls/{{ .Values.auth.tls.existingSecretFullChain | ternary "tls.crt" "ca.crt" }}
+    ssl_options.verify = {{ .Values.auth.tls.sslOptionsVerify }}
+    ssl_options.fail_if_no_peer_cert = {{ .Values.auth.tls.failIfNoPeerCert }}
+    {{- end }}
+    {{- if .Values.loadDefinition.enabled }}
+    load_definitions = {{ .Values.loadDefinition.file }}
+    {{- end }}
+    {{- with .Values.memoryHighWatermark }}
+    {{- if .enabled }}
+    {{- /* JSON writes a large number without an exponent. Mi of Kubernetes is MiB. */}}
+    vm_memory_high_watermark.{{ .type }} = {{ regexReplaceAll "i$" (toJson .value | trimAll "\"") "iB" }}
+    {{- end }}
+    {{- end }}
+  extra.conf: {{ tpl .Values.extraConfiguration . | quote }}
+  advanced.config: {{ tpl .Values.advancedConfiguration . | default "[]." | quote }}

@@ -1,0 +1,24 @@
+{{- if .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "leveret.metadata" (dict "root" .) }}
+spec:
+  podSelector:
+    matchLabels: {{- include "leveret.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{- include "leveret.selector" . | nindent 14 }}
+    - ports:
+        {{- range $key, $_ := include "leveret.ports" . | fromYaml }}
+        - port: {{ get $.Values.containerPorts $key }}
+        {{- end }}
+      {{- if not .Values.networkPolicy.allowExternal }}
+      from:
+        - podSelector:
+            matchLabels:
+              {{ include "leveret.fullname" . }}-client: "true"
+      {{- end }}
+    {{- with .Values.networkPolicy.extraIngress }}{{ include "leveret.render" (list $ .) | nindent 4 }}{{ end }}
+{{- end }}

@@ -1,0 +1,179 @@
+{{- include "leveret.check" . }}
+{{- $name := include "leveret.fullname" . }}
+{{- $storage := .Values.persistence }}
+{{- $hasDefinitions := and .Values.loadDefinition.enabled .Values.loadDefinition.existingSecret }}
+apiVersion: apps/v1
+kind: StatefulSet
+{{ include "leveret.metadata" (dict "root" .) }}
+spec:
+  serviceName: {{ $name }}-headless
+  replicas: {{ .Values.replicaCount }}
+  # A node is ready only with a majority, so no pod may wait for the one before it.
+  podManagementPolicy: Parallel
+  updateStrategy: {{- toYaml .Values.updateStrategy | nindent 4 }}
+  selector:
+    matchLabels: {{- include "leveret.selector" . | nindent 6 }}
+  template:
+    metadata:
+      {{- $labels := merge (include "leveret.selector" . | fromYaml) .Values.podLabels .Values.commonLabels }}
+      {{- $files := print (include (print .Template.BasePath "/configuration.yaml") .) (include "leveret.render" (list . .Values.extraSecrets)) }}
+      {{- $scraping := .Values.metrics.enabled | ternary .Values.metrics.podAnnotations dict }}
+      {{- $annotations := merge (dict "checksum/configuration" (sha256sum $files)) .Values.podAnnotations $scraping }}
+      {{- include "leveret.given" (list . (dict "labels" $labels "annotations" $annotations)) | nindent 6 }}
+    spec:
+      serviceAccountName: {{ tpl .Values.serviceAccount.name . | default (.Values.serviceAccount.create | ternary $name "default") }}
+      automountServiceAccountToken: false
+      # The variables for a service such as leveret-admin would look like settings.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      {{- $plain := pick .Values "affinity" "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" "initContainers" }}
+      {{- include "leveret.given" (list . $plain) | nindent 6 }}
+      {{- if and .Values.podAntiAffinityPreset (not .Values.affinity) }}
+      {{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "leveret.selector" . | fromYaml)) }}
+      affinity:
+        podAntiAffinity:
+          {{- if eq .Values.podAntiAffinityPreset "hard" }}
+          requiredDuringSchedulingIgnoredDuringExecution: {{- list $apart | toYaml | nindent 12 }}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {{- toYaml $apart | nindent 16 }}
+          {{- end }}
+      {{- end }}
+      {{- with concat .Values.global.imagePullSecrets .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ if kindIs "map" . }}{{ .name }}{{ else }}{{ . }}{{ end }}
+        {{- end }}
+      {{- end }}
+      {{- if .Values.podSecurityContext.enabled }}
+      securityContext: {{- omit .Values.podSecurityContext "enabled" | toYaml | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: leveret
+          image: {{ include "leveret.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          {{- if .Values.containerSecurityContext.enabled }}
+          securityContext: {{- omit .Values.containerSecurityContext "enabled" | toYaml | nindent 12 }}
+          {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: RABBITMQ_NODENAME
+              value: rabbit@$(POD_NAME).{{ include "leveret.domain" . }}
+            - name: RABBITMQ_USE_LONGNAME
+              value: "true"
+            - name: RABBITMQ_DEFAULT_USER
+              value: {{ .Values.auth.username | quote }}
+            - name: RABBITMQ_DEFAULT_PASS
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "leveret.passwordSecret" . }}
+                  key: {{ include "leveret.passwordKey" . }}
+            - name: RABBITMQ_ERLANG_COOKIE
+              valueFrom:
+                secretKeyRef:
+                  name: {{ tpl .Values.auth.existingErlangSecret . | default $name }}
+                  key: {{ include "leveret.cookieKey" . }}
+            {{- with print .Values.plugins " " .Values.extraPlugins | trim }}
+            - name: RABBITMQ_PLUGINS
+              value: {{ quote . }}
+            {{- end }}
+            {{- if not .Values.metrics.enabled }}
+            - name: LEVERET_METRICS_PORT
+              value: none
+            {{- end }}
+            {{- if dig "limits" "memory" "" .Values.resources }}
+            - name: LEVERET_TOTAL_MEMORY
+              valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
+            {{- end }}
+            {{- with .Values.extraEnvVars }}{{ include "leveret.render" (list $ .) | nindent 12 }}{{ end }}
+          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+          envFrom:
+            {{- with .Values.extraEnvVarsCM }}
+            - configMapRef: {name: {{ tpl . $ | quote }}}
+            {{- end }}
+            {{- with .Values.extraEnvVarsSecret }}
+            - secretRef: {name: {{ tpl . $ | quote }}}
+            {{- end }}
+          {{- end }}
+          ports:
+            - {name: control, containerPort: 15681}
+            {{- range $key, $port := include "leveret.ports" . | fromYaml }}
+            - {name: {{ $port }}, containerPort: {{ get $.Values.containerPorts $key }}}
+            {{- end }}
+          {{- range $probe, $state := dict "startupProbe" "liveness" "livenessProbe" "liveness" "readinessProbe" "readiness" }}
+          {{- $settings := get $.Values $probe }}
+          {{- if $settings.enabled }}
+          {{ $probe }}:
+            httpGet: {path: /actuator/health/{{ $state }}, port: control}
+            {{- omit $settings "enabled" | toYaml | nindent 12 }}
+          {{- end }}
+          {{- end }}
+          lifecycle:
+            # The pod that was updated before this one may still be synchronising.
+            preStop:
+              exec:
+                command: [rabbitmq-upgrade, await_online_synchronized_mirror, --timeout, "{{ div .Values.terminationGracePeriodSeconds 2 }}"]
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/rabbitmq}
+            - {name: tmp, mountPath: /tmp}
+            - {name: configuration, mountPath: /etc/rabbitmq, readOnly: true}
+            {{- if .Values.auth.tls.enabled }}
+            - {name: certificate, mountPath: /etc/leveret-tls, readOnly: true}
+            {{- end }}
+            {{- if $hasDefinitions }}
+            - {name: definitions, mountPath: {{ dir .Values.loadDefinition.file | quote }}, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ include "leveret.render" (list $ .) | nindent 12 }}{{ end }}
+        {{- with .Values.sidecars }}{{ include "leveret.render" (list $ .) | nindent 8 }}{{ end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: configuration
+          projected:
+            sources:
+              - secret:
+                  name: {{ $name }}-config
+                  items:
+                    - {key: rabbitmq.conf, path: rabbitmq.conf}
+                    - {key: extra.conf, path: conf.d/extraConfiguration.conf}
+                    - {key: advanced.config, path: advanced.config}
+              {{- with .Values.extraConfigurationExistingSecret }}
+              - secret:
+                  name: {{ tpl . $ }}
+                  items:
+                    - {key: extraConfiguration, path: conf.d/extraConfigurationExistingSecret.conf}
+              {{- end }}
+        {{- if .Values.auth.tls.enabled }}
+        - name: certificate
+          secret:
+            secretName: {{ tpl .Values.auth.tls.existingSecret . | default (print $name "-certs") }}
+        {{- end }}
+        {{- if $hasDefinitions }}
+        - name: definitions
+          secret:
+            secretName: {{ tpl .Values.loadDefinition.existingSecret . }}
+        {{- end }}
+        {{- if not $storage.enabled }}
+        - name: data
+          emptyDir: {}
+        {{- else if $storage.existingClaim }}
+        - name: data
+          persistentVolumeClaim:
+            claimName: {{ tpl $storage.existingClaim . }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}{{ include "leveret.render" (list $ .) | nindent 8 }}{{ end }}
+  {{- if and $storage.enabled (not $storage.existingClaim) }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+        {{- include "leveret.given" (list . (pick $storage "annotations")) | nindent 8 }}
+      spec:
+        {{- include "leveret.given" (list . (pick $storage "accessModes" "selector")) | nindent 8 }}
+        resources: {requests: {storage: {{ $storage.size | quote }}}}
+        {{- with coalesce .Values.global.storageClass $storage.storageClass .Values.global.defaultStorageClass }}
+        storageClassName: {{ eq . "-" | ternary "" . | quote }}
+        {{- end }}
+  {{- end }}
