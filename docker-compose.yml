@@ -15,6 +15,7 @@ services:
   # Builds the image, stores the secret of the cluster, and ends.
   secret:
     build: .
+    pull_policy: never
     image: leveret
     command: make-secret /var/lib/leveret-secret/secret
     environment: [LEVERET_SECRET]

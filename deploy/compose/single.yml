@@ -2,6 +2,7 @@
 services:
   leveret:
     build: ../..
+    pull_policy: never
     image: leveret
     # The node is named after its host, and finds its data by that name.
     hostname: leveret
