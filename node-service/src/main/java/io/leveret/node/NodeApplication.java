@@ -150,6 +150,6 @@ public class NodeApplication {
     /** The process is ready when the broker accepts connections. That may take until other nodes have started. */
     @Bean
     ApplicationRunner brokerRunner(NodeProcess process) {
-        return arguments -> process.startBroker();
+        return arguments -> process.boot();
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import java.util.concurrent.CompletableFuture;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.discovery.Roster;
@@ -58,6 +59,7 @@ final class NodeProcess implements NodeControl, MemberControl {
     private final Randomness randomness = new SecureRandomness();
     private final DataFolder ownData;
     private final ClusterEntry entry;
+    private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
     private volatile @Nullable Broker broker;
     private volatile @Nullable Standby waiting;
     /** Aborts a start that is under way, because it may wait for other nodes for as long as they are down. */
@@ -99,6 +101,26 @@ final class NodeProcess implements NodeControl, MemberControl {
         return state.name();
     }
 
+    /**
+     * The start with the process. Returns when the broker runs. An operator may stop it before that, to reset it or to
+     * force its boot. That is no failure: this then waits for the next {@link #startBroker}.
+     *
+     * @throws IllegalStateException when the broker cannot start
+     */
+    void boot() {
+        synchronized (lock) {
+            try {
+                startBroker();
+            } catch (IllegalStateException e) {
+                if (!isStopAsked) {
+                    throw e;
+                }
+                LOG.info("the broker was stopped while it started");
+            }
+        }
+        hasRun.join();
+    }
+
     @Override
     public void startBroker() {
         synchronized (lock) {
@@ -130,6 +152,7 @@ final class NodeProcess implements NodeControl, MemberControl {
                 }
             }
             state.running();
+            hasRun.complete(true);
         }
     }
 

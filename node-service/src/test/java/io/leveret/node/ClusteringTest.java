@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -164,7 +165,11 @@ class ClusteringTest {
         Node a = new Node("a", Map.of());
         Node c = new Node("c", Map.of(), a);
         Node b = new Node("b", Map.of("LEVERET_JOIN", a.address.control()));
+        Future<?> boot = threads.submit(c.process::boot);
+        await().until(() -> c.process.state().equals("starting"));
+        c.process.stopBroker();
         atOnce(NodeProcess::startBroker, a, b, c);
+        assertThat(boot).as("a stop during the first start does not end the process").succeedsWithin(Duration.ofSeconds(40));
         a.awaitMembers("a", "b", "c");
         b.fill("ha.orders");
         c.fill("lonely");
