@@ -1,6 +1,5 @@
 package io.leveret.node;
 
-import java.util.concurrent.CompletableFuture;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.discovery.Roster;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.leveret.node;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +21,7 @@ import io.leveret.node.control.ControlApi;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -169,7 +169,9 @@ class ClusteringTest {
         await().until(() -> c.process.state().equals("starting"));
         c.process.stopBroker();
         atOnce(NodeProcess::startBroker, a, b, c);
-        assertThat(boot).as("a stop during the first start does not end the process").succeedsWithin(Duration.ofSeconds(40));
+        assertThat(boot)
+                .as("a stop during the first start does not end the process")
+                .succeedsWithin(Duration.ofSeconds(40));
         a.awaitMembers("a", "b", "c");
         b.fill("ha.orders");
         c.fill("lonely");
