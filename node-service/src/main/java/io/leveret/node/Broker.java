@@ -1,5 +1,7 @@
 package io.leveret.node;
 
+import io.leveret.node.cluster.membership.MembershipSettings;
+import io.leveret.node.runtime.SlowStart;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
@@ -116,8 +118,7 @@ final class Broker {
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
     private final CompletableFuture<Object> abandoned = new CompletableFuture<>();
-    /** The opened parts, the newest first. They are closed in this order. */
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Opened opened = new Opened();
 
     private final FileJournal journal;
     private final RatisMetadataStore store;
@@ -206,7 +207,7 @@ final class Broker {
             isComplete = true;
         } finally {
             if (!isComplete) {
-                closeOpened();
+                opened.close();
             }
         }
     }
@@ -263,8 +264,7 @@ final class Broker {
     }
 
     private <T extends AutoCloseable> T open(T part) {
-        opened.push(part);
-        return part;
+        return opened.add(part);
     }
 
     /** Joins the cluster and starts to serve. Blocks until AMQP listens. */
@@ -306,7 +306,9 @@ final class Broker {
         linkTo(roster);
         if (config.standby() == null) {
             // A node with a standby is alone in its cluster, and takes over sooner without this.
-            seen.listenTo(open(HazelcastMembership.start(settings.membership(identity), faults)));
+            MembershipSettings members = settings.membership(identity);
+            // Hazelcast looks for others for some seconds. Until then the links tell who is alive.
+            open(new SlowStart<>("membership", () -> HazelcastMembership.start(members, faults), seen::listenTo, faults));
         }
         await(store.start());
         while (!config.self().equals(store.cluster().addresses().get(config.nodeName()))) {
@@ -407,7 +409,7 @@ final class Broker {
                     "some leaders were not handed over");
         }
         replicas.deliveredAtStop().storeIn(data.path());
-        closeOpened();
+        opened.close();
     }
 
     private static void waitFor(CompletionStage<?> stage, Duration longest, String otherwise)
@@ -422,17 +424,7 @@ final class Broker {
     /** Aborts a start that is under way. A blocked {@link #start} fails. */
     void abandon() {
         abandoned.completeExceptionally(new IllegalStateException("the start was aborted"));
-        closeOpened();
+        opened.close();
     }
 
-    @SuppressWarnings("IllegalCatch") // one part that fails to close must not keep the others open
-    private synchronized void closeOpened() {
-        while (!opened.isEmpty()) {
-            try {
-                opened.pop().close();
-            } catch (Exception e) {
-                LOG.warn("closing failed", e);
-            }
-        }
-    }
 }

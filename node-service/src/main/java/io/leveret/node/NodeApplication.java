@@ -1,45 +1,61 @@
 package io.leveret.node;
 
-import io.leveret.model.settings.InvalidSettingsException;
-import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.control.ControlApi;
-import io.leveret.node.prometheus.MetricsServer;
+import io.leveret.node.control.ControlServer;
 import io.leveret.node.runtime.FatalFaultHandler;
-import io.leveret.node.runtime.SecureRandomness;
-import io.leveret.node.runtime.SystemClock;
-import io.leveret.node.tls.TlsMaterial;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import jakarta.servlet.http.HttpServlet;
-import java.security.Security;
-import java.util.HashMap;
-import java.util.Map;
-import org.apache.tomcat.util.buf.EncodedSolidusHandling;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import io.leveret.model.settings.InvalidSettingsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.context.ApplicationPidFileWriter;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
-import org.springframework.boot.web.server.WebServerFactoryCustomizer;
-import org.springframework.boot.web.servlet.ServletRegistrationBean;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.annotation.Bean;
-
-/** The process of a node. It reads the settings from the environment, and runs the control API and the broker. */
-@SpringBootApplication
-public class NodeApplication {
+import io.leveret.node.prometheus.MetricsServer;
+import io.leveret.node.runtime.NamedThreads;
+import org.springframework.core.NestedExceptionUtils;
+import java.util.Objects;
+import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.runtime.SecureRandomness;
+import java.security.Security;
+import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.tls.WatchedBundles;
+import org.springframework.boot.system.ApplicationPid;
+/**
+ * The process of a node. It reads the settings from the environment, and runs the HTTP servers and the broker. It has no
+ * Spring context, which would take half of the time of a start.
+ */
+public final class NodeApplication implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeApplication.class);
+
     /** The exit status for unusable settings: EX_CONFIG of sysexits. */
     private static final int EXIT_CONFIG = 78;
 
     private static final int EXIT_FAILED = 1;
     private static final String NAMES_KEPT_SECONDS = "5";
+    private static final String VERSION =
+            Objects.requireNonNullElse(NodeApplication.class.getPackage().getImplementationVersion(), "unpackaged");
 
+    private final NodeProcess process;
+    private final Opened opened = new Opened();
+    private volatile boolean isReady;
+
+    /**
+     * Opens the ports for HTTP. They answer in any state of the broker.
+     *
+     * @throws RuntimeException when a port is taken, or a certificate cannot be used
+     */
+    NodeApplication(NodeConfig config) {
+        TlsSettings tls = config.tls();
+        TlsMaterial material = tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
+        process = new NodeProcess(config, new FatalFaultHandler(), VERSION, material, serves -> isReady = serves);
+        opened.add(new MetricsServer(config.metrics(), process::metrics));
+        opened.add(new ControlServer(
+                new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
+                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
+                () -> isReady));
+    }
+
+    /** Returns when the broker accepts clients. The threads of the HTTP servers keep the process alive. */
     @SuppressWarnings("IllegalCatch") // the last place to report in one line why the node cannot start
     public static void main(String[] arguments) {
         forgetAddressesSoon();
@@ -47,40 +63,43 @@ public class NodeApplication {
         NodeConfig config;
         try {
             settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName());
+            NodeLog.configure(settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"));
             config = NodeConfig.fromEnvironment(settings.environment());
         } catch (ConfigException | InvalidSettingsException | IllegalArgumentException e) {
             end(EXIT_CONFIG, e);
             return;
         }
-        SpringApplication application = new SpringApplication(NodeApplication.class);
-        Map<String, Object> properties = new HashMap<>();
-        properties.put("server.port", config.self().controlPort());
-        properties.put("server.address", config.clusterInterface());
-        properties.put("leveret.log-level", settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"));
-        if (config.tls() != null) {
-            properties.putAll(config.tls().files().bundles());
-        }
-        application.setDefaultProperties(properties);
-        application.addInitializers(context -> {
-            settings.remarks().forEach(LOG::warn);
-            context.getBeanFactory().registerSingleton("nodeConfig", config);
-        });
-        announce(application, settings.environment());
+        LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), VERSION, Runtime.version());
+        settings.remarks().forEach(LOG::warn);
+        writePid(settings.environment().getOrDefault("LEVERET_PID_FILE", ""));
         try {
-            application.run(arguments);
-        } catch (Exception e) {
-            end(EXIT_FAILED, root(e));
+            NodeApplication node = new NodeApplication(config);
+            NamedThreads.atExit("stop", node::close);
+            node.boot();
+        } catch (RuntimeException | Error e) {
+            end(EXIT_FAILED, NestedExceptionUtils.getMostSpecificCause(e));
+        }
+        if (settings.environment().containsKey(SystemdNotice.SOCKET)) {
+            SystemdNotice.ready();
         }
     }
 
-    /** Scripts and systemd learn from these listeners that the process exists, and that it is ready. */
-    private static void announce(SpringApplication application, Map<String, String> environment) {
-        String pidFile = environment.getOrDefault("LEVERET_PID_FILE", "");
-        if (!pidFile.isBlank()) {
-            application.addListeners(new ApplicationPidFileWriter(pidFile));
+    /** See {@link NodeProcess#boot}. */
+    void boot() {
+        process.boot();
+    }
+
+    /** Scripts learn from this file that the process exists. */
+    private static void writePid(String name) {
+        if (name.isBlank()) {
+            return;
         }
-        if (environment.containsKey(SystemdNotice.SOCKET)) {
-            application.addListeners(new SystemdNotice());
+        File file = new File(name);
+        try {
+            new ApplicationPid().write(file);
+            file.deleteOnExit();
+        } catch (IOException e) {
+            LOG.warn("LEVERET_PID_FILE: {} cannot be written: {}", name, e.toString());
         }
     }
 
@@ -91,16 +110,6 @@ public class NodeApplication {
     private static void forgetAddressesSoon() {
         Security.setProperty("networkaddress.cache.ttl", NAMES_KEPT_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // gRPC, which Raft uses, has a cache of its own. It reads the system property.
-        System.setProperty("networkaddress.cache.ttl", NAMES_KEPT_SECONDS);
-    }
-
-    private static Throwable root(Throwable e) {
-        Throwable cause = e;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     private static void end(int status, Throwable cause) {
@@ -109,47 +118,10 @@ public class NodeApplication {
         System.exit(status);
     }
 
-    @Bean(destroyMethod = "stopBroker")
-    NodeProcess nodeProcess(
-            NodeConfig config,
-            ApplicationContext context,
-            SslBundles bundles,
-            @Value("${leveret.version}") String version) {
-        TlsSettings tls = config.tls();
-        return new NodeProcess(
-                config,
-                new FatalFaultHandler(),
-                version,
-                tls == null ? null : new TlsMaterial(bundles, tls.files().authorities() != null),
-                isReady -> AvailabilityChangeEvent.publish(
-                        context, isReady ? ReadinessState.ACCEPTING_TRAFFIC : ReadinessState.REFUSING_TRAFFIC));
-    }
-
-    @Bean
-    MetricsServer metricsServer(NodeConfig config, NodeProcess process, PrometheusMeterRegistry meters) {
-        return new MetricsServer(config.metrics(), process::metrics, meters);
-    }
-
-    /** The control API answers from the start of the process, in any state of the broker. */
-    @Bean
-    ServletRegistrationBean<HttpServlet> controlServlet(NodeProcess process, NodeConfig config) {
-        return new ServletRegistrationBean<>(
-                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
-                ControlApi.PATH);
-    }
-
-    /** Names may contain a slash, which is percent-encoded in a path. */
-    @Bean
-    WebServerFactoryCustomizer<TomcatServletWebServerFactory> encodedSlashes() {
-        return factory -> factory.addConnectorCustomizers(connector -> {
-            connector.setEncodedSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
-            connector.setEncodedReverseSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
-        });
-    }
-
-    /** The process is ready when the broker accepts connections. That may take until other nodes have started. */
-    @Bean
-    ApplicationRunner brokerRunner(NodeProcess process) {
-        return arguments -> process.boot();
+    /** Stops the broker as planned, and then closes the ports. */
+    @Override
+    public void close() {
+        process.stopBroker();
+        opened.close();
     }
 }

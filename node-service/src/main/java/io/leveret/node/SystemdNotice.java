@@ -5,14 +5,12 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.context.ApplicationListener;
 
 /**
  * Tells systemd that the node accepts clients, which ends the start of a unit with {@code Type=notify}. Java has no datagram
  * sockets of Unix, so the program {@code systemd-notify} sends the notice. The unit needs {@code NotifyAccess=all} for that.
  */
-final class SystemdNotice implements ApplicationListener<ApplicationReadyEvent> {
+final class SystemdNotice {
     /** The variable that systemd sets when it waits for a notice. */
     static final String SOCKET = "NOTIFY_SOCKET";
 
@@ -20,8 +18,9 @@ final class SystemdNotice implements ApplicationListener<ApplicationReadyEvent> 
     private static final String FAILED = "systemd may go on waiting for this node, because systemd-notify {}";
     private static final int WAIT_SECONDS = 10;
 
-    @Override
-    public void onApplicationEvent(ApplicationReadyEvent event) {
+    private SystemdNotice() {}
+
+static void ready() {
         try {
             Process notice =
                     new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();

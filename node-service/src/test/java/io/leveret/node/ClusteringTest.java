@@ -1,5 +1,7 @@
 package io.leveret.node;
 
+import io.leveret.node.control.ControlServer;
+import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -60,7 +62,7 @@ class ClusteringTest {
         final MemberAddress address;
         final int amqpPort = ports.next();
         final NodeProcess process;
-        final Tomcat tomcat = new Tomcat();
+        final ControlServer server;
 
         Node(String name, Map<String, String> further, Node... listed) throws Exception {
             address = new MemberAddress(
@@ -74,16 +76,7 @@ class ClusteringTest {
             environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
             environment.put("LEVERET_DATA", folder.resolve(name).toString());
             process = newProcess();
-            tomcat.setBaseDir(folder.resolve("tomcat").toString());
-            tomcat.setPort(address.controlPort());
-            tomcat.getConnector();
-            var context = tomcat.addContext("", null);
-            Tomcat.addServlet(
-                    context,
-                    "control",
-                    ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()));
-            context.addServletMappingDecoded(ControlApi.PATH, "control");
-            tomcat.start();
+            server = new ControlServer(new InetSocketAddress(address.host(), address.controlPort()), ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()), () -> true);
             nodes.add(this);
         }
 
@@ -143,8 +136,7 @@ class ClusteringTest {
     @AfterEach
     void stopAll() throws Exception {
         for (Node each : nodes) {
-            each.tomcat.stop();
-            each.tomcat.destroy();
+            each.server.close();
         }
         atOnce(NodeProcess::stopBroker, nodes.toArray(Node[]::new));
         threads.shutdownNow();

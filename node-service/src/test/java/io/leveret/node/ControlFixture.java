@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import io.leveret.node.control.ControlServer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -79,7 +80,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     private final SharedMetadata.Node store;
     private final LocalReplicas replicas;
     private final AmqpServer amqp;
-    private final Tomcat tomcat = new Tomcat();
+    private final ControlServer server;
     private final HttpClient http = HttpClient.newHttpClient();
     private final Bridges bridges;
     private final ControlScope scope;
@@ -170,14 +171,8 @@ final class ControlFixture implements AutoCloseable, NodeControl {
         bridges.followDefinitions(new FollowedCluster(scope));
         bridges.start();
         diskDeadline.start(faults);
-        tomcat.setBaseDir(folder.resolve("tomcat").toString());
-        tomcat.setPort(0);
-        tomcat.getConnector().setEncodedSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
-        var context = tomcat.addContext("", null);
-        Tomcat.addServlet(context, "control", ControlApi.servlet(this, SECRET, clock, randomness));
-        context.addServletMappingDecoded(ControlApi.PATH, "control");
-        tomcat.start();
-        port = tomcat.getConnector().getLocalPort();
+        server = new ControlServer(new InetSocketAddress("127.0.0.1", 0), ControlApi.servlet(this, SECRET, clock, randomness), () -> !isStopped);
+port = server.port();
     }
 
     /** Moves no queue. */
@@ -291,7 +286,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     @Override
     public void close() throws Exception {
         diskDeadline.close();
-        tomcat.stop();
+        server.close();
         amqp.close();
         transport.close();
         store.close();

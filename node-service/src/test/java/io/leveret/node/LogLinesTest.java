@@ -15,14 +15,10 @@ import org.junit.jupiter.api.Test;
 /** Names of vhosts, users and queues may contain any character. None of them may look like a line of the log. */
 class LogLinesTest {
     private static String logged(String name, Throwable thrown) throws IOException {
-        Properties settings = new Properties();
-        try (InputStream in = LogLinesTest.class.getResourceAsStream("/application.properties")) {
-            settings.load(in);
-        }
         LoggerContext context = new LoggerContext();
         PatternLayout layout = new PatternLayout();
         layout.setContext(context);
-        layout.setPattern(settings.getProperty("logging.pattern.console"));
+        layout.setPattern(NodeLog.PATTERN);
         layout.start();
         return layout.doLayout(new LoggingEvent(
                 "", context.getLogger("x"), Level.INFO, "vhost '{}' is deleted", thrown, new Object[] {name}));

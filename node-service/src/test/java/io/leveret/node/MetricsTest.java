@@ -72,7 +72,7 @@ class MetricsTest {
     }
 
     private static MetricsServer serve(List<MetricsEndpoint> endpoints) {
-        return new MetricsServer(endpoints, node::metrics, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+        return new MetricsServer(endpoints, node::metrics);
     }
 
     @AfterAll

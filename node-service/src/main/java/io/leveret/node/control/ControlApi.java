@@ -8,8 +8,6 @@ import java.util.HexFormat;
 
 /** Builds the control API. */
 public final class ControlApi {
-    /** The path of the servlet. */
-    public static final String PATH = "/control/*";
 
     private static final int RECEIVER_BYTES = 8;
 

@@ -31,18 +31,17 @@ public final class MetricsServer implements AutoCloseable {
     private static final int SILENCE_MILLIS_MAX = 10_000;
 
     private final List<WebServer> servers = new ArrayList<>();
+private final JavaMeters meters = new JavaMeters();
 
     /**
      * Opens the ports.
      *
      * @param running the metrics of the broker, while it runs
-     * @param meters the metrics of the Java virtual machine
      * @throws IllegalStateException when a port is taken, or a certificate cannot be used
      */
     public MetricsServer(
             List<MetricsEndpoint> endpoints,
-            Supplier<Optional<BrokerMetrics>> running,
-            PrometheusMeterRegistry meters) {
+            Supplier<Optional<BrokerMetrics>> running) {
         for (MetricsEndpoint each : endpoints) {
             MetricsServlet servlet = new MetricsServlet(each, running, meters);
             try {
@@ -102,5 +101,6 @@ public final class MetricsServer implements AutoCloseable {
             each.stop();
             each.destroy();
         }
+meters.close();
     }
 }

@@ -25,10 +25,10 @@ final class MetricsServlet extends HttpServlet {
 
     private final MetricsEndpoint endpoint;
     private final Supplier<Optional<BrokerMetrics>> running;
-    private final PrometheusMeterRegistry meters;
+    private final JavaMeters meters;
 
     MetricsServlet(
-            MetricsEndpoint endpoint, Supplier<Optional<BrokerMetrics>> running, PrometheusMeterRegistry meters) {
+            MetricsEndpoint endpoint, Supplier<Optional<BrokerMetrics>> running, JavaMeters meters) {
         this.endpoint = endpoint;
         this.running = running;
         this.meters = meters;
@@ -74,7 +74,7 @@ final class MetricsServlet extends HttpServlet {
         }
         out.general().flag("leveret_node_running", "0 while the broker is stopped or waits to start", broker != null);
         if (!selection.isDetailed()) {
-            out.write(meters.getPrometheusRegistry().scrape());
+            out.write(meters.scrape());
         }
     }
 

@@ -20,6 +20,11 @@ public final class NamedThreads implements ThreadFactory {
         return named("leveret-" + name + "-" + count.incrementAndGet(), task);
     }
 
+    /** Runs the task on a thread of this name when the process is told to end. */
+    public static void atExit(String name, Runnable task) {
+        Runtime.getRuntime().addShutdownHook(named("leveret-" + name, task));
+    }
+
     static Thread named(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.membership;
 
+import java.io.Closeable;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * whole list with the previous one, and a process is identified by its data directory and boot. Events arrive on one
  * thread of Hazelcast.
  */
-public final class HazelcastMembership implements Membership, AutoCloseable {
+public final class HazelcastMembership implements Membership, Closeable {
     private final HazelcastInstance hazelcast;
     private final MemberList list;
     private final FaultHandler faults;

@@ -1,0 +1,43 @@
+package io.leveret.node.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import java.io.Closeable;
+/**
+ * Starts a part on a thread of its own, because the node need not wait for it. A part that cannot start stops the node.
+ *
+ * @param <T> the part
+ */
+public final class SlowStart<T extends Closeable> implements Closeable {
+    private final CompletableFuture<@Nullable T> part = new CompletableFuture<>();
+
+    /**
+     * Begins the start.
+     *
+     * @param name names the thread, and the part in an error
+     * @param started gets the part on that thread
+     */
+    public SlowStart(String name, Supplier<T> start, Consumer<T> started, FaultHandler faults) {
+        CompletableFuture.supplyAsync(start, task -> NamedThreads.named("leveret-start-" + name, task).start())
+                .whenComplete((running, failure) -> {
+                    part.complete(running);
+                    if (failure == null) {
+                        started.accept(running);
+                    } else {
+                        faults.fatal(name + " cannot start", failure);
+                    }
+                });
+    }
+
+    /** Waits for the end of the start, and closes the part. */
+    @Override
+    public void close() throws IOException {
+        T running = part.join();
+        if (running != null) {
+            running.close();
+        }
+    }
+}
