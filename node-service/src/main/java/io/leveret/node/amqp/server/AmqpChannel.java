@@ -105,7 +105,7 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
         }
     }
 
-    void onHeader(int classId, long bodySize, ByteBuf properties) {
+    void onHeader(int classId, long bodySize, byte[] properties) {
         if (state == State.OPEN) {
             try {
                 offerContent(assembler.header(classId, bodySize, properties));
@@ -118,9 +118,9 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
         }
     }
 
-    void onBody(ByteBuf payload) {
+    void onBody(ByteBuf in, int start, int length) {
         if (state == State.OPEN) {
-            offerContent(assembler.body(payload));
+            offerContent(assembler.body(in, start, length));
         }
     }
 
@@ -166,7 +166,7 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
 
     private void run(Object command) {
         isRunning = true;
-        usedAtMillis = context.clock().currentTimeMillis();
+        usedAtMillis = publisher.isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
         try {
             if (command instanceof Content content) {
                 currentId = content.method().id();

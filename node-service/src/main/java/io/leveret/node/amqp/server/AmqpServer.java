@@ -9,6 +9,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -23,9 +24,12 @@ import org.slf4j.LoggerFactory;
 public final class AmqpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AmqpServer.class);
     private static final int BACKLOG = 1024;
-    /** A read is large enough for many messages, and small enough that connections of one event loop take turns. */
-    private static final AdaptiveRecvByteBufAllocator READ_SIZES =
-            new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, 128 << 10);
+    /**
+     * A read is large enough for many messages. Each socket is read once in a batch, and a consumer may be sent more than
+     * that. So a fast publisher cannot outrun a consumer by taking the time of their loop.
+     */
+    private static final RecvByteBufAllocator READ_SIZES =
+            new AdaptiveRecvByteBufAllocator(1 << 10, 2 << 10, 128 << 10).maxMessagesPerRead(1);
 
     /** A TLS handshake that takes longer is given up. */
     private static final int TLS_HANDSHAKE_SECONDS_MAX = 5;

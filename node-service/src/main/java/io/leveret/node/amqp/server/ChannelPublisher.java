@@ -111,6 +111,11 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         transaction = by;
     }
 
+    /** Whether the channel has published in the current batch. */
+    boolean isInBatch() {
+        return allowedExchange != null;
+    }
+
     boolean isConfirm() {
         return confirms.isSelected();
     }
@@ -123,6 +128,9 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         if (!method.exchange().equals(allowedExchange)) {
             allowedKeys = context.rights().publish(context.exchange(method.exchange()));
             allowedExchange = method.exchange();
+            if (transaction != null) {
+                planBatchEnd(); // which asks for the permission again
+            }
         }
         allowedKeys.check(method.routingKey());
         Message message = content.message();

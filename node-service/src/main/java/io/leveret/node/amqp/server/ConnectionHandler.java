@@ -49,6 +49,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     private final Handshake handshake;
     private final PublishWindow window;
     private final ReadingGate reading;
+    private final ReadPauses pauses;
     private final PublisherBlock block;
     private final HeartbeatTimer heartbeats;
     private final HeldAnswer held;
@@ -76,6 +77,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         this.clock = clock;
         this.window = new PublishWindow(registry.intake().share());
         this.reading = new ReadingGate(socket, window);
+        this.pauses = new ReadPauses(reading, executor, clock);
         this.out = new Outbound(
                 socket, executor, reading, this::writable, () -> giveUp("reads nothing of what it is sent"));
         this.heartbeats = new HeartbeatTimer(
@@ -102,6 +104,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 fail(e);
             }
         }
+        pauses.afterRead(newBytes);
     }
 
     private boolean takeNext(ByteBuf in) {
@@ -125,7 +128,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     }
 
     private boolean takeProtocolHeader(ByteBuf in) {
-        String opening = ProtocolHeader.shown(in);
+        ByteBuf opening = in.slice();
         boolean isPossible = ProtocolHeader.isPossible(in);
         if (isPossible && in.readableBytes() < ProtocolHeader.BYTES) {
             return false;
@@ -136,7 +139,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
             return true;
         }
         state = ConnectionState.DROPPED;
-        LOG.warn("connection {} opened with {}; refused", endpoints.name(), opening);
+        LOG.warn("connection {} opened with {}; refused", endpoints.name(), ProtocolHeader.shown(opening));
         out.raw(ProtocolHeader.spoken());
         out.flushAndClose();
         return true;
@@ -221,7 +224,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     }
 
     @Override
-    public void onHeader(int number, int classId, long bodySize, ByteBuf properties) {
+    public void onHeader(int number, int classId, long bodySize, byte[] properties) {
         if (state == ConnectionState.HANDSHAKE) {
             drop(Handshake.OUT_OF_TURN);
         } else if (state == ConnectionState.RUNNING) {
@@ -233,14 +236,14 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     }
 
     @Override
-    public void onBody(int number, ByteBuf payload) {
+    public void onBody(int number, ByteBuf in, int start, int length) {
         if (state == ConnectionState.HANDSHAKE) {
             drop(Handshake.OUT_OF_TURN);
         } else if (state == ConnectionState.RUNNING) {
             if (number == 0) {
-                throw FrameDecoder.unexpectedBody(payload);
+                throw FrameDecoder.unexpectedBody(in.slice(start, length));
             }
-            channels().get(number).onBody(payload);
+            channels().get(number).onBody(in, start, length);
         }
     }
 

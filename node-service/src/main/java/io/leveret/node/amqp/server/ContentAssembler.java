@@ -65,7 +65,7 @@ final class ContentAssembler implements BodyBudget.BodyListener {
 
     /** @return the complete publish when the message has no body, otherwise null */
     @Nullable
-    Content header(int classId, long bodySize, ByteBuf properties) {
+    Content header(int classId, long bodySize, byte[] properties) {
         if (method == null) {
             throw methodExpected();
         } else if (hasHeader) {
@@ -95,20 +95,19 @@ final class ContentAssembler implements BodyBudget.BodyListener {
 
     /** @return the complete publish when this was its last body frame, otherwise null */
     @Nullable
-    Content body(ByteBuf payload) {
+    Content body(ByteBuf in, int start, int length) {
         if (method == null) {
             throw methodExpected();
         } else if (!hasHeader) {
             throw headerExpected("non content header frame");
         }
-        int length = payload.readableBytes();
         if (length > announced - received) {
             throw bodyExpected();
         }
         if (length > body.length - received) {
             body = Arrays.copyOf(body, Math.min(announced, Math.max(body.length * 2, received + length)));
         }
-        payload.readBytes(body, received, length);
+        in.getBytes(start, body, received, length);
         received += length;
         return received == announced ? finish(method) : null;
     }
@@ -151,13 +150,10 @@ final class ContentAssembler implements BodyBudget.BodyListener {
     }
 
     /** Keeps the properties of the last message when these are the same, as with most publishers. */
-    private void readProperties(ByteBuf properties) {
-        int length = properties.readableBytes();
-        if (header.length == length && isSame(properties)) {
+    private void readProperties(byte[] bytes) {
+        if (Arrays.equals(header, bytes)) {
             return;
         }
-        byte[] bytes = new byte[length];
-        properties.readBytes(bytes);
         header = EMPTY;
         try {
             index.index(bytes);
@@ -176,16 +172,6 @@ final class ContentAssembler implements BodyBudget.BodyListener {
                 && !index.has(Property.HEADERS)
                 && !DirectReplies.isAskedFor(index);
         header = bytes;
-    }
-
-    private boolean isSame(ByteBuf properties) {
-        int at = properties.readerIndex();
-        for (int i = 0; i < header.length; i++) {
-            if (properties.getByte(at + i) != header[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static AmqpException methodExpected() {

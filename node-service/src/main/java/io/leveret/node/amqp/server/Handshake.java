@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * client that does not follow the protocol would not understand it. Used on the connection's event loop.
  */
 final class Handshake {
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
+
     static final String OUT_OF_TURN = "did not keep to the handshake";
 
     private static final String CLOSE_ON_FAILURE = "authentication_failure_close";
@@ -196,7 +199,7 @@ final class Handshake {
     /** Text from the client for the log: on one line, and cut when it is long. */
     static String shown(String words) {
         String start = words.length() > SHOWN_LETTERS_MAX ? words.substring(0, SHOWN_LETTERS_MAX) + "…" : words;
-        return start.replaceAll("\\p{Cntrl}", " ");
+        return CONTROL_CHARACTER.matcher(start).replaceAll(" ");
     }
 
     private void tune(ConnectionMethod.TuneOk tuneOk) {

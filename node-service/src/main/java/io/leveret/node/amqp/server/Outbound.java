@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and sends the frames of one connection. Used on the connection's event loop.
  *
- * <p>Frames are encoded into one growing buffer. It goes to the socket at the end of the batch, so that all frames of a
+ * <p>Frames are encoded into buffers. These go to the socket at the end of the batch, so that all frames of a
  * batch need one system call. A large body is encoded piece by piece, as the socket accepts it; later frames wait
  * behind it.
  *
@@ -46,6 +46,8 @@ final class Outbound implements UnreadWatch.Sending {
     private final Runnable whenWritable;
     private final Runnable giveUp;
     private final UnreadWatch unread;
+    private final ReadingGate reading;
+    private final Runnable flush = this::flush;
     /** A large body that is being sent, then the frames that wait behind it. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
@@ -92,6 +94,7 @@ final class Outbound implements UnreadWatch.Sending {
         this.executor = executor;
         this.whenWritable = whenWritable;
         this.giveUp = giveUp;
+        this.reading = reading;
         socket.config().setWriteBufferWaterMark(USUAL_MARKS);
         this.unread = new UnreadWatch(this, executor, reading, giveUp);
     }
@@ -130,6 +133,10 @@ final class Outbound implements UnreadWatch.Sending {
     }
 
     void deliver(DeliverTemplate template, int channel, long deliveryTag, boolean isRedelivered, Message message) {
+        ByteBuf current = buffer;
+        if (current != null && current.writableBytes() < message.memoryBytes()) {
+            cut(); // a buffer that grows is copied
+        }
         template.write(open(), deliveryTag, isRedelivered, message);
         sentFrames++;
         content(channel, message);
@@ -249,7 +256,7 @@ final class Outbound implements UnreadWatch.Sending {
         }
         if (!isFlushPlanned) {
             isFlushPlanned = true;
-            executor.atEndOfBatch(this::flush);
+            executor.atEndOfBatch(flush);
         }
     }
 
@@ -262,7 +269,8 @@ final class Outbound implements UnreadWatch.Sending {
         buffer = null;
         int bytes = full.readableBytes();
         // The next batch is probably like this one.
-        nextCapacity = Math.max(BUFFER_BYTES_MIN, Math.min(bufferBytesMax, Integer.highestOneBit(bytes) * 2));
+        nextCapacity =
+                Math.max(BUFFER_BYTES_MIN, Math.min(bufferBytesMax, Integer.highestOneBit(unflushed + bytes) * 2));
         if (waiting.isEmpty()) {
             write(full);
         } else {
@@ -321,6 +329,7 @@ final class Outbound implements UnreadWatch.Sending {
 
     private void flush() {
         isFlushPlanned = false;
+        reading.endPause();
         adaptToMemory();
         boolean wasFull = isFull;
         boolean wasWaiting = isWaiting;
@@ -331,7 +340,7 @@ final class Outbound implements UnreadWatch.Sending {
         socket.flush();
         for (int turns = 0; isWaiting && socket.isWritable(); turns++) {
             if (turns == PUMPS_PER_TURN_MAX) {
-                executor.execute(this::flush);
+                executor.execute(flush);
                 break;
             }
             pump();

@@ -1,6 +1,8 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.Cancellable;
 import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the socket of a connection is read. Used on the connection's event loop. Reading stops while
@@ -25,13 +27,39 @@ final class ReadingGate {
     private boolean isBlocked;
     private boolean isClosing;
     private boolean isReading = true;
+    private long publishes;
+    private @Nullable Cancellable pause;
 
     ReadingGate(Channel socket, PublishWindow window) {
         this.socket = socket;
         this.window = window;
     }
 
+    /** The number of publishes so far. */
+    long publishes() {
+        return publishes;
+    }
+
+    /** Begins a pause of {@link ReadPauses}, which is too short to count as a stop. @param timer ends it at the latest */
+    void pause(Cancellable timer) {
+        if (pause == null) {
+            pause = timer;
+            update();
+        } else {
+            timer.cancel();
+        }
+    }
+
+    void endPause() {
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
+            update();
+        }
+    }
+
     void published() {
+        publishes++;
         if (!isWindowShut && window.isFull()) {
             isWindowShut = true;
             update();
@@ -95,11 +123,7 @@ final class ReadingGate {
     }
 
     private void update() {
-        boolean isWanted =
-                isClosing || (!isWindowShut && !isBlocked && !isUnread && longBacklogs == 0 && bodiesWaiting == 0);
-        if (isWanted != isReading) {
-            isReading = isWanted;
-            socket.config().setAutoRead(isWanted);
-        }
+        isReading = isClosing || (!isWindowShut && !isBlocked && !isUnread && longBacklogs == 0 && bodiesWaiting == 0);
+        socket.config().setAutoRead(isReading && pause == null);
     }
 }

@@ -2,6 +2,7 @@ package io.leveret.node.amqp.wire;
 
 import io.leveret.node.broker.message.Message;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -13,56 +14,36 @@ public final class DeliverTemplate {
     private final byte[] consumerTag;
     private String exchange = "";
     private String routingKey = "";
-    private byte[] before;
-    private byte[] after;
+    private ByteBuffer frame;
 
     public DeliverTemplate(int channel, String consumerTag) {
         this.channel = channel;
         this.consumerTag = consumerTag.getBytes(StandardCharsets.UTF_8);
-        after = encodeNames();
-        before = encodeHead();
+        frame = encode();
     }
 
     public void write(ByteBuf out, long deliveryTag, boolean isRedelivered, Message message) {
         if (!exchange.equals(message.exchange()) || !routingKey.equals(message.routingKey())) {
             exchange = message.exchange();
             routingKey = message.routingKey();
-            after = encodeNames();
-            before = encodeHead();
+            frame = encode();
         }
-        out.writeBytes(before);
-        out.writeLong(deliveryTag);
-        out.writeBoolean(isRedelivered);
-        out.writeBytes(after);
+        int at = FrameType.HEAD_BYTES + Integer.BYTES + 1 + consumerTag.length;
+        frame.putLong(at, deliveryTag).put(at + Long.BYTES, (byte) (isRedelivered ? 1 : 0));
+        out.writeBytes(frame.array(), frame.arrayOffset(), frame.capacity());
     }
 
-    private byte[] encodeHead() {
-        int payload = 4 + 1 + consumerTag.length + 8 + 1 + after.length - 1;
-        byte[] head = new byte[FrameType.HEAD_BYTES + 5 + consumerTag.length];
-        head[0] = FrameType.METHOD;
-        head[1] = (byte) (channel >> 8);
-        head[2] = (byte) channel;
-        head[3] = (byte) (payload >> 24);
-        head[4] = (byte) (payload >> 16);
-        head[5] = (byte) (payload >> 8);
-        head[6] = (byte) payload;
-        head[8] = BasicMethod.CLASS_ID;
-        head[10] = BasicMethod.Deliver.ID & 0xff;
-        head[11] = (byte) consumerTag.length;
-        System.arraycopy(consumerTag, 0, head, 12, consumerTag.length);
-        return head;
-    }
-
-    /** Encodes the exchange, the routing key and the end of the frame. */
-    private byte[] encodeNames() {
+    private ByteBuffer encode() {
         byte[] first = exchange.getBytes(StandardCharsets.UTF_8);
         byte[] second = routingKey.getBytes(StandardCharsets.UTF_8);
-        byte[] names = new byte[first.length + second.length + 3];
-        names[0] = (byte) first.length;
-        System.arraycopy(first, 0, names, 1, first.length);
-        names[1 + first.length] = (byte) second.length;
-        System.arraycopy(second, 0, names, 2 + first.length, second.length);
-        names[names.length - 1] = (byte) FrameType.END;
-        return names;
+        int payload = Integer.BYTES + 1 + consumerTag.length + Long.BYTES + 1 + 1 + first.length + 1 + second.length;
+        ByteBuffer bytes = ByteBuffer.allocate(FrameType.OVERHEAD_BYTES + payload);
+        bytes.put((byte) FrameType.METHOD)
+                .putShort((short) channel)
+                .putInt(payload)
+                .putInt(BasicMethod.Deliver.ID);
+        bytes.put((byte) consumerTag.length).put(consumerTag).putLong(0).put((byte) 0);
+        bytes.put((byte) first.length).put(first).put((byte) second.length).put(second);
+        return bytes.put((byte) FrameType.END);
     }
 }

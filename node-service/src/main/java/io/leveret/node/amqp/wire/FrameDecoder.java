@@ -2,9 +2,10 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes frames, and the methods in method frames. Keeps no bytes: an incomplete frame stays in the caller's buffer.
+ * Decodes frames, and the methods in method frames. An incomplete frame stays in the caller's buffer.
  * The size of a frame is checked before its payload arrives, so a frame never needs more memory than the negotiated
  * frame size. After an error in the framing itself, the bytes that follow cannot be decoded ({@link #isLost}).
  */
@@ -19,6 +20,9 @@ public final class FrameDecoder {
 
     private final FrameSink sink;
     private final MethodReader reader = new MethodReader(Unpooled.EMPTY_BUFFER);
+    private final RepeatedBytes publishBytes = new RepeatedBytes();
+    private final RepeatedBytes properties = new RepeatedBytes();
+    private @Nullable Method lastPublish;
     private int frameBytesMax;
     private boolean isLost;
     private long frames;
@@ -67,11 +71,13 @@ public final class FrameDecoder {
      * @throws AmqpException when the frame is malformed, or when the sink throws it; the frame is consumed then
      */
     public boolean decodeNext(ByteBuf in) {
-        if (in.readableBytes() < FrameType.HEAD_BYTES) {
+        int readable = in.readableBytes();
+        if (readable < FrameType.HEAD_BYTES) {
             return false;
         }
         int at = in.readerIndex();
-        int type = in.getUnsignedByte(at);
+        int first = in.getInt(at);
+        int type = first >>> 24;
         long size = in.getUnsignedInt(at + 3);
         if (size > frameBytesMax - FrameType.OVERHEAD_BYTES) {
             isLost = true;
@@ -80,10 +86,10 @@ public final class FrameDecoder {
                     "type " + type + ", all octets = <<>>: {frame_too_large," + size + ","
                             + (frameBytesMax - FrameType.OVERHEAD_BYTES) + "}");
         }
-        if (in.readableBytes() < size + FrameType.OVERHEAD_BYTES) {
+        if (readable < size + FrameType.OVERHEAD_BYTES) {
             return false;
         }
-        int channel = in.getUnsignedShort(at + 1);
+        int channel = first >>> 8 & 0xffff;
         int start = at + FrameType.HEAD_BYTES;
         int end = start + (int) size;
         in.readerIndex(end + 1);
@@ -99,15 +105,28 @@ public final class FrameDecoder {
 
     private void take(int type, int channel, ByteBuf in, int start, int end) {
         switch (type) {
-            case FrameType.METHOD -> takeMethod(channel, in, start, end);
+            case FrameType.METHOD -> sink.onMethod(channel, method(in, start, end));
             case FrameType.HEADER -> takeHeader(channel, in, start, end);
-            case FrameType.BODY -> sink.onBody(channel, in.slice(start, end - start));
+            case FrameType.BODY -> sink.onBody(channel, in, start, end - start);
             case FrameType.HEARTBEAT -> takeHeartbeat(channel, in.slice(start, end - start));
             default -> throw frameError(type, in.slice(start, end - start), "unknown_frame");
         }
     }
 
-    private void takeMethod(int channel, ByteBuf in, int start, int end) {
+    private Method method(ByteBuf in, int start, int end) {
+        Method known = lastPublish;
+        if (known != null && publishBytes.areAt(in, start, end - start)) {
+            return known;
+        }
+        Method method = readMethod(in, start, end);
+        if (method instanceof BasicMethod.Publish) {
+            lastPublish = method;
+            publishBytes.read(in, start, end - start);
+        }
+        return method;
+    }
+
+    private Method readMethod(ByteBuf in, int start, int end) {
         if (end - start < 4) {
             throw frameError(FrameType.METHOD, in.slice(start, end - start), "unknown_frame");
         }
@@ -131,7 +150,7 @@ public final class FrameDecoder {
         } finally {
             in.readerIndex(after);
         }
-        sink.onMethod(channel, method);
+        return method;
     }
 
     private void takeHeader(int channel, ByteBuf in, int start, int end) {
@@ -142,7 +161,7 @@ public final class FrameDecoder {
                 channel,
                 in.getUnsignedShort(start),
                 in.getLong(start + 4),
-                in.slice(start + CONTENT_HEADER_BYTES, end - start - CONTENT_HEADER_BYTES));
+                properties.read(in, start + CONTENT_HEADER_BYTES, end - start - CONTENT_HEADER_BYTES));
     }
 
     private void takeHeartbeat(int channel, ByteBuf payload) {
@@ -155,8 +174,8 @@ public final class FrameDecoder {
     }
 
     /** The error for a content header on channel 0. */
-    public static AmqpException unexpectedHeader(ByteBuf properties) {
-        return unexpected(FrameType.HEADER, properties);
+    public static AmqpException unexpectedHeader(byte[] properties) {
+        return unexpected(FrameType.HEADER, Unpooled.wrappedBuffer(properties));
     }
 
     /** The error for a body frame on channel 0. */

@@ -24,21 +24,22 @@ public final class FrameEncoder {
     /** The header frame of a message. */
     public static void writeHeader(ByteBuf out, int channel, Message message) {
         byte[] header = message.header();
-        out.ensureWritable(header.length + 12 + FrameType.OVERHEAD_BYTES);
-        out.writeByte(FrameType.HEADER);
-        out.writeShort(channel);
-        out.writeInt(header.length + 12);
-        out.writeInt(BASIC << 16); // class and weight
+        // Few large writes, because each write checks the buffer.
+        out.writeLong(head(FrameType.HEADER, channel, header.length + 12));
+        out.writeMedium(BASIC << 16); // the low byte of the class, and the weight
         out.writeLong(message.body().length);
         out.writeBytes(header);
         out.writeByte(FrameType.END);
     }
 
+    /** The seven bytes of a frame's head, and a zero. */
+    private static long head(int type, int channel, int payloadBytes) {
+        return (long) type << 56 | (long) channel << 40 | (long) payloadBytes << 8;
+    }
+
     /** One body frame with a part of the body. */
     public static void writeBody(ByteBuf out, int channel, byte[] body, int offset, int length) {
-        out.ensureWritable(length + FrameType.OVERHEAD_BYTES);
-        out.writeByte(FrameType.BODY);
-        out.writeShort(channel);
+        out.writeMedium(FrameType.BODY << 16 | channel);
         out.writeInt(length);
         out.writeBytes(body, offset, length);
         out.writeByte(FrameType.END);

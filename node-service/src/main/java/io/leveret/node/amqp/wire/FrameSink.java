@@ -13,9 +13,9 @@ public interface FrameSink {
      * @param properties the flags and the property list, in the form of {@link
      *     io.leveret.node.broker.message.Message#header}
      */
-    void onHeader(int channel, int classId, long bodySize, ByteBuf properties);
+    void onHeader(int channel, int classId, long bodySize, byte[] properties);
 
-    void onBody(int channel, ByteBuf payload);
+    void onBody(int channel, ByteBuf in, int start, int length);
 
     /** A heartbeat has arrived. It has no content. */
     default void onHeartbeat() {}

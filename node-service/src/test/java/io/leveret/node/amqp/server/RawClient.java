@@ -173,14 +173,14 @@ final class RawClient implements AutoCloseable, FrameSink {
     }
 
     @Override
-    public void onHeader(int channel, int classId, long bodySize, ByteBuf properties) {
+    public void onHeader(int channel, int classId, long bodySize, byte[] properties) {
         frames.add("header " + bodySize);
-        this.properties = MessageProperties.of(ByteBufUtil.getBytes(properties));
+        this.properties = MessageProperties.of(properties);
     }
 
     @Override
-    public void onBody(int channel, ByteBuf payload) {
-        frames.add("body " + payload.toString(StandardCharsets.UTF_8));
+    public void onBody(int channel, ByteBuf in, int start, int length) {
+        frames.add("body " + in.toString(start, length, StandardCharsets.UTF_8));
     }
 
     @Override

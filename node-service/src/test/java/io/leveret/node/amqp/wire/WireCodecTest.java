@@ -29,13 +29,13 @@ class WireCodecTest {
         }
 
         @Override
-        public void onHeader(int channel, int classId, long bodySize, ByteBuf properties) {
+        public void onHeader(int channel, int classId, long bodySize, byte[] properties) {
             seen.add("header " + channel + " " + classId + " " + bodySize + " " + ByteBufUtil.hexDump(properties));
         }
 
         @Override
-        public void onBody(int channel, ByteBuf payload) {
-            seen.add("body " + channel + " " + payload.toString(StandardCharsets.UTF_8));
+        public void onBody(int channel, ByteBuf in, int start, int length) {
+            seen.add("body " + channel + " " + in.toString(start, length, StandardCharsets.UTF_8));
         }
 
         @Override
