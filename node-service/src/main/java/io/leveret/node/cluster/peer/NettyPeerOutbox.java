@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyPeerOutbox implements PeerOutbox {
     private static final PeerClass[] CLASSES = PeerClass.values();
-    private static final int SEGMENT_BYTES_MIN = 4 << 10;
+    private static final int SEGMENT_BYTES_MIN = 2 << 10;
     /** Large enough to save system calls, small enough to keep the credit exact. */
     private static final int SEGMENT_BYTES_MAX = 64 << 10;
     /** When more bytes than this are collected, they are passed to the link before the batch ends. */
@@ -57,12 +57,13 @@ final class NettyPeerOutbox implements PeerOutbox {
         }
         int index = trafficClass.ordinal();
         ByteBuf segment = open[index];
-        if (segment == null || segment.maxWritableBytes() < size) {
+        if (segment == null || segment.writableBytes() < size) {
             fill(trafficClass);
-            segment = allocator.buffer(Math.max(size, SEGMENT_BYTES_MIN), Math.max(size, SEGMENT_BYTES_MAX));
+            // Each segment is larger than those before it, because one that grows would be copied.
+            segment = allocator.buffer(
+                    Math.max(size, Math.min(SEGMENT_BYTES_MAX, SEGMENT_BYTES_MIN + 4 * collectedBytes)));
             open[index] = segment;
         }
-        segment.ensureWritable(size);
         PeerFrame.append(segment, crc, index, service.number(), parts);
         openPayload[index] += payload;
         collectedBytes += size;

@@ -33,14 +33,18 @@ final class PeerFrame {
     /** Appends a frame. The buffer has room for it. */
     static void append(ByteBuf out, CRC32C crc, int classByte, int service, ByteBuffer... parts) {
         int start = out.writerIndex();
-        out.writeLong(0).writeByte(classByte).writeByte(service);
+        out.writeLong(0).writeShort(classByte << 8 | service);
         for (ByteBuffer part : parts) {
-            out.writeBytes(part.duplicate());
+            if (part.hasArray()) {
+                out.writeBytes(part.array(), part.arrayOffset() + part.position(), part.remaining());
+            } else {
+                out.writeBytes(part.duplicate());
+            }
         }
         int length = out.writerIndex() - start - HEADER_BYTES;
         crc.reset();
         crc.update(out.internalNioBuffer(start + HEADER_BYTES, length));
-        out.setInt(start, length).setInt(start + 4, (int) crc.getValue());
+        out.setLong(start, (long) length << Integer.SIZE | crc.getValue());
     }
 
     static int sizeOf(ByteBuffer... parts) {

@@ -4,13 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of a socket into frames and checks them. All complete frames of one read are copied out of the
- * socket's buffer together, and every payload is a part of that copy. Bound: one frame of the largest allowed length,
- * plus one read.
+ * Cuts the bytes of a socket into frames and checks them. Each read is copied out of the socket's buffer once, and every payload is a part of such a copy.
+ * Bound: one frame of the largest allowed length, plus one read.
  */
 final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     /** Takes the frames of a connection, and its end. */
@@ -26,11 +25,17 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         void closed();
     }
 
+    private static final byte[] NONE = {};
+
     private final CRC32C crc = new CRC32C();
     private Sink sink;
     private int lengthMax = PeerFrame.HANDSHAKE_LENGTH_MAX;
     private boolean isBroken;
-    private @Nullable ByteBuf kept;
+
+    /** The beginning of the next frame. The array is as long as that frame, or as its length field while that is incomplete. */
+    private byte[] partial = NONE;
+
+    private int partialBytes;
 
     PeerFrameDecoder(Sink sink) {
         this.sink = sink;
@@ -45,101 +50,62 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object read) {
         ByteBuf bytes = (ByteBuf) read;
-        if (isBroken) {
-            bytes.release();
-            return;
-        }
-        sink.heard();
-        ByteBuf all = join(context, bytes);
-        kept = null;
-        // A handshake frame may raise the length limit for the frames behind it, so they are counted again.
-        int complete = completeBytes(all);
-        while (complete > 0) {
-            byte[] frames = new byte[complete];
-            all.readBytes(frames);
-            dispatch(frames);
-            complete = isBroken ? 0 : completeBytes(all);
-        }
-        keep(context, all);
-    }
-
-    private ByteBuf join(ChannelHandlerContext context, ByteBuf read) {
-        ByteBuf before = kept;
-        if (before == null) {
-            return read;
-        }
-        if (before.writableBytes() < read.readableBytes()) {
-            ByteBuf larger = context.alloc().buffer(before.readableBytes() + read.readableBytes());
-            larger.writeBytes(before);
-            before.release();
-            before = larger;
-        }
-        before.writeBytes(read);
-        read.release();
-        return before;
-    }
-
-    /** Keeps an incomplete frame. If its length is known, the buffer has room for all of it. */
-    private void keep(ChannelHandlerContext context, ByteBuf rest) {
-        if (isBroken || !rest.isReadable()) {
-            rest.release();
-            return;
-        }
-        int wanted = PeerFrame.HEADER_BYTES;
-        if (rest.readableBytes() >= 4) {
-            wanted += rest.getInt(rest.readerIndex());
-        }
-        if (rest.writableBytes() < wanted - rest.readableBytes()) {
-            ByteBuf larger = context.alloc().buffer(wanted);
-            larger.writeBytes(rest);
-            rest.release();
-            kept = larger;
-        } else {
-            kept = rest;
-        }
-    }
-
-    private int completeBytes(ByteBuf all) {
-        int at = all.readerIndex();
-        int end = all.writerIndex();
-        while (end - at >= 4) {
-            int length = all.getInt(at);
-            if (length < PeerFrame.ADDRESS_BYTES || length > lengthMax) {
-                if (at == all.readerIndex()) {
-                    fail("a frame claims a length of " + length + " bytes");
+        try {
+            if (!isBroken) {
+                sink.heard();
+            }
+            while (!isBroken && bytes.isReadable()) {
+                if (partialBytes == 0) {
+                    partial = new byte[bytes.readableBytes()];
                 }
-                break;
+                int count = Math.min(partial.length - partialBytes, bytes.readableBytes());
+                bytes.readBytes(partial, partialBytes, count);
+                partialBytes += count;
+                if (partialBytes == partial.length) {
+                    cut(partial);
+                }
             }
-            if (end - at < PeerFrame.HEADER_BYTES + length) {
-                break;
-            }
-            at += PeerFrame.HEADER_BYTES + length;
-            if (lengthMax == PeerFrame.HANDSHAKE_LENGTH_MAX) {
-                break;
-            }
+        } finally {
+            bytes.release();
         }
-        return isBroken ? 0 : at - all.readerIndex();
     }
 
-    private void dispatch(byte[] frames) {
+    /** Passes on the complete frames, and keeps the rest. */
+    private void cut(byte[] frames) {
+        partial = NONE;
+        partialBytes = 0;
         ByteBuffer view = ByteBuffer.wrap(frames);
         int at = 0;
         while (at < frames.length && !isBroken) {
-            int length = view.getInt(at);
-            int expected = view.getInt(at + 4);
-            int from = at + PeerFrame.HEADER_BYTES;
-            crc.reset();
-            crc.update(frames, from, length);
-            if ((int) crc.getValue() != expected) {
-                fail("a frame's checksum is wrong");
+            int size = Integer.BYTES;
+            if (frames.length - at >= size) {
+                int length = view.getInt(at);
+                if (length < PeerFrame.ADDRESS_BYTES || length > lengthMax) {
+                    fail("a frame claims a length of " + length + " bytes");
+                    return;
+                }
+                size = PeerFrame.HEADER_BYTES + length;
+            }
+            if (frames.length - at < size) {
+                partial = Arrays.copyOfRange(frames, at, at + size);
+                partialBytes = frames.length - at;
                 return;
             }
-            int payload = from + PeerFrame.ADDRESS_BYTES;
+            dispatch(frames, view, at + PeerFrame.HEADER_BYTES, size - PeerFrame.HEADER_BYTES);
+            at += size;
+        }
+    }
+
+    private void dispatch(byte[] frames, ByteBuffer view, int from, int length) {
+        crc.reset();
+        crc.update(frames, from, length);
+        if ((int) crc.getValue() == view.getInt(from - Integer.BYTES)) {
             sink.frame(
                     frames[from] & 0xff,
                     frames[from + 1] & 0xff,
-                    view.slice(payload, length - PeerFrame.ADDRESS_BYTES));
-            at = from + length;
+                    view.slice(from + PeerFrame.ADDRESS_BYTES, length - PeerFrame.ADDRESS_BYTES));
+        } else {
+            fail("a frame's checksum is wrong");
         }
     }
 
@@ -155,10 +121,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (kept != null) {
-            kept.release();
-            kept = null;
-        }
+        partial = NONE;
         isBroken = true;
         sink.closed();
     }
