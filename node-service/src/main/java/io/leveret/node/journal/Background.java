@@ -22,6 +22,7 @@ final class Background implements ReleaseJob.Context {
     private static final Logger LOG = LoggerFactory.getLogger(Background.class);
     private static final int SPARES_MAX = 2;
     private static final int ZEROS_BYTES = 1 << 20;
+    private static final byte[] ZEROS = new byte[64 << 10];
     /** The log may grow to this multiple of its limit before publishers are blocked. */
     private static final int OVERFULL = 4;
 
@@ -314,18 +315,28 @@ final class Background implements ReleaseJob.Context {
         }
         int bytes = (int) Math.min(ZEROS_BYTES, settings.logFileBytes() - spareFilled);
         if (bytes > 0) {
-            file.write(ByteBuffer.allocate(bytes), spareFilled);
+            fill(file, bytes);
             spareFilled += bytes;
             return bytes * TimeUnit.SECONDS.toNanos(1) / settings.copyBytesPerSecond();
+        }
+        spare = null;
+        log.spares().add(file);
+        return LOOK_AGAIN_NANOS;
+    }
+
+    /**
+     * Each piece has an fsync of its own, because confirms would wait behind one of the whole file. The writes are small,
+     * because Linux keeps the pages of a write together, and goes through all of them with each later fsync.
+     */
+    private void fill(LogFile file, int bytes) throws IOException, FsyncFailedException {
+        for (int at = 0; at < bytes; at += ZEROS.length) {
+            file.write(ByteBuffer.wrap(ZEROS, 0, Math.min(ZEROS.length, bytes - at)), spareFilled + at);
         }
         try {
             file.force();
         } catch (IOException e) {
             throw new FsyncFailedException(file.name(), e);
         }
-        spare = null;
-        log.spares().add(file);
-        return LOOK_AGAIN_NANOS;
     }
 
     // ---- for any thread

@@ -35,6 +35,7 @@ public final class FileJournal implements Journal {
     private static final byte[] NOTHING = {};
     private static final int OPEN_FILES_MAX = 128;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final FileStorage storage;
     private final JournalSettings settings;
@@ -58,6 +59,9 @@ public final class FileJournal implements Journal {
     private volatile boolean isCommitWanted;
     /** The writing thread has nothing to do and sleeps until it is woken. */
     private volatile boolean isAsleep;
+
+    /** The writing thread takes its next step by itself, so a commit need not wake it. */
+    private volatile boolean isWriting;
 
     private final AtomicBoolean isCongested = new AtomicBoolean();
     private volatile boolean isDiskFull;
@@ -155,6 +159,7 @@ public final class FileJournal implements Journal {
             return Worker.UNTIL_RUNG;
         }
         isAsleep = false;
+        isWriting = false;
         if (isCommitWanted) {
             isCommitWanted = false;
             commitTarget = buffer.end();
@@ -182,6 +187,9 @@ public final class FileJournal implements Journal {
     }
 
     private long writeGroup() {
+        isWriting = true;
+        long began = counters.now();
+        long fileBefore = Positions.file(log.durable());
         try {
             if (!log.writeGroup()) {
                 commitTarget = log.durable();
@@ -198,8 +206,17 @@ public final class FileJournal implements Journal {
             listener.accept(durable);
         }
         updateCongestion();
-        ring(backgroundThread, log.files().size() > settings.logFilesMax());
-        return 0;
+        // The next file has taken a spare one, and the oldest may be due for release.
+        ring(backgroundThread, Positions.file(durable) != fileBefore);
+        return gather(counters.now() - began);
+    }
+
+    /**
+     * Records that came during an fsync show that clients do not all wait for it. The next group then gathers for as long as
+     * the last one took, which halves the fsyncs. A lone publisher that waits for each confirm is not delayed.
+     */
+    private long gather(long groupNanos) {
+        return isCommitWanted && !buffer.isPieceFull() ? Math.min(groupNanos, GATHER_NANOS_MAX) : 0;
     }
 
     private void updateCongestion() {
@@ -327,7 +344,7 @@ public final class FileJournal implements Journal {
     @Override
     public void commit() {
         isCommitWanted = true;
-        ring(writerThread, true);
+        ring(writerThread, !isWriting);
     }
 
     @Override
