@@ -2,6 +2,7 @@ package io.leveret.ctl;
 
 import io.leveret.ctl.ControlClient.Answer;
 import java.util.List;
+import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -31,6 +32,15 @@ final class QueueVerbs {
                         1,
                         1,
                         QueueVerbs::sync),
+                new Verb(
+                        "trace_message",
+                        "Replication",
+                        "Shows what the confirm of the next message of a queue waits for, with times",
+                        QUEUE_USAGE,
+                        List.of(),
+                        1,
+                        1,
+                        QueueVerbs::trace),
                 new Verb(
                         "rebalance",
                         "Replication",
@@ -92,6 +102,31 @@ final class QueueVerbs {
             return;
         }
         ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("cancel_sync")));
+    }
+
+    private static void trace(Call call) {
+        call.say("Waiting for the next message of " + named(call, "in") + " ...");
+        JsonNode steps = ControlClient.accepted(call.client().ask("GET", path(call, "trace"), null))
+                .body()
+                .path("steps");
+        if (steps.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "No message came. Run this while a client publishes to the queue");
+        }
+        if (call.isJson()) {
+            call.print(steps.toString());
+            return;
+        }
+        for (JsonNode each : steps) {
+            JsonNode micros = each.path("micros");
+            String time =
+                    micros.isNumber() ? String.format(Locale.ROOT, "%.3f ms", micros.asLong() / 1000.0) : "not yet";
+            call.print("%12s  %s  %s"
+                    .formatted(
+                            time,
+                            each.path("node").asString(),
+                            each.path("what").asString()));
+        }
     }
 
     private static ObjectNode action(String word) {

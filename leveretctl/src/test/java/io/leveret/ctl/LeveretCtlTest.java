@@ -229,6 +229,11 @@ class LeveretCtlTest extends CtlTest {
                 .isEqualTo(new Run(69, "Synchronising queue 'nosuch' in vhost '/' ...\n", "Error:\nnot_found\n"));
         assertThat(run("cancel_sync_queue", "m").out())
                 .isEqualTo("Stopping synchronising queue 'm' in vhost '/' ...\nnot_syncing\n");
+        answers.put("GET /queues/%2F/m/trace", """
+200 {"steps":[{"micros":1500,"node":"a","what":"on disk"},{"node":"b","what":"on disk"}]}""");
+        assertThat(run("trace_message", "m").out()).endsWith("    1.500 ms  a  on disk\n     not yet  b  on disk\n");
+        answers.put("GET /queues/%2F/m/trace", "200 {\"steps\":[]}");
+        assertThat(run("trace_message", "m").err()).contains("No message came");
         assertThat(run("purge_queue", "m").out()).isEqualTo("Purging queue 'm' in vhost '/' ...\n");
         assertThat(run("delete_queue", "m").out())
                 .isEqualTo(

@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.amqp.server.ConnectionRegistry;
@@ -190,6 +191,11 @@ final class BrokerControl {
         @Override
         public CompletionStage<Boolean> cancelSynchronising(QueueName queue) {
             return replicas.cancelSynchronise(queue);
+        }
+
+        @Override
+        public CompletionStage<MessageTrace> traceNext(QueueName queue) {
+            return replicas.traceNext(queue);
         }
 
         @Override

@@ -1,12 +1,13 @@
 package io.leveret.node.control;
 
-import org.apache.coyote.AbstractProtocol;
-import java.util.function.BooleanSupplier;
-import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 import jakarta.servlet.http.HttpServlet;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import org.apache.coyote.AbstractProtocol;
+import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
+
 /** The HTTP server on the control port: the control API, and the probes for balancers and orchestrators. */
 public final class ControlServer implements AutoCloseable {
     /** These come out of the file descriptors that the AMQP server leaves free. */

@@ -2,6 +2,7 @@ package io.leveret.node.control;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.metrics.QueueFault;
 import java.util.List;
@@ -22,6 +23,9 @@ public interface LedQueues {
      * queue
      */
     CompletionStage<Boolean> cancelSynchronising(QueueName queue);
+
+    /** Follows the next message to its confirm, for some seconds at most. Fails when this node does not lead the queue. */
+    CompletionStage<MessageTrace> traceNext(QueueName queue);
 
     /** The state of a queue's mirrors, from its leader; empty when this node does not lead the queue. */
     CompletionStage<Map<NodeName, MirrorProgress>> mirrors(QueueName queue);

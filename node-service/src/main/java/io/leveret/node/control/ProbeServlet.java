@@ -1,10 +1,11 @@
 package io.leveret.node.control;
 
-import java.util.function.BooleanSupplier;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
+
 /** Answers probes without asking for the secret. Paths and answers are those of Spring's actuator, which the admin has. */
 final class ProbeServlet extends HttpServlet {
     private static final long serialVersionUID = 1;

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -43,6 +44,7 @@ final class QueueResource {
                 .add("DELETE", "queues/{}/{}", this::delete)
                 .add("DELETE", "queues/{}/{}/contents", this::purge)
                 .add("POST", "queues/{}/{}/actions", this::act)
+                .add("GET", "queues/{}/{}/trace", this::trace)
                 .add("GET", "node/mirrors", this::mirrorsBehind)
                 .add("GET", "node/mirrors/{}/{}", this::localMirrors);
     }
@@ -248,6 +250,19 @@ final class QueueResource {
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ControlRefusal.badRequest(List.of("unknown", action));
         }
+        return atLeader(request, "actions", led -> {
+            Await.result(action.equals(QueueAction.SYNC) ? led.synchronise(name) : led.cancelSynchronising(name));
+            return Answer.done();
+        });
+    }
+
+    private Answer trace(ControlRequest request) {
+        return atLeader(request, "trace", led -> Answer.of(Await.result(led.traceNext(name(request)))));
+    }
+
+    /** Answers here, or lets the node of the queue's leader answer. @param last the end of the request's path */
+    private Answer atLeader(ControlRequest request, String last, Function<LedQueues, Answer> here) {
+        QueueName name = name(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         QueuePlacement placement = image.placement(name);
@@ -261,14 +276,10 @@ final class QueueResource {
         if (!leader.equals(cluster.scope().store().localNode())) {
             return cluster.forward(
                     leader,
-                    "POST",
-                    PeerControl.path("queues", name.vhost().value(), name.value(), "actions"),
+                    request.method(),
+                    PeerControl.path("queues", name.vhost().value(), name.value(), last),
                     request.body());
         }
-        Await.result(
-                action.equals(QueueAction.SYNC)
-                        ? cluster.scope().replicas().synchronise(name)
-                        : cluster.scope().replicas().cancelSynchronising(name));
-        return Answer.done();
+        return here.apply(cluster.scope().replicas());
     }
 }

@@ -65,14 +65,6 @@ public final class RecordReader {
         return new RecordReader(sealed, 0, length);
     }
 
-    /** The bytes that were not read yet. */
-    public ByteBuffer rest() {
-        require(remaining());
-        ByteBuffer rest = ByteBuffer.wrap(bytes, position, end - position);
-        position = end;
-        return rest;
-    }
-
     /** A reader for the next bytes. This reader continues after them. */
     public RecordReader part(int length) {
         int start = skip(length);
@@ -226,9 +218,17 @@ public final class RecordReader {
     }
 
     public String getText() {
-        int count = getCount();
+        return text(getCount());
+    }
+
+    /** See {@link RecordWriter#putShortText}. */
+    public String getShortText() {
+        return text(getByte());
+    }
+
+    private String text(int count) {
         int start = skip(count);
-        return new String(bytes, start, count, StandardCharsets.UTF_8);
+        return count == 0 ? "" : new String(bytes, start, count, StandardCharsets.UTF_8);
     }
 
     /** See {@link RecordWriter#putOptionalText}. */

@@ -158,6 +158,13 @@ public final class RecordWriter {
         putBytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Writes a text of at most 255 bytes, after one byte with their number. */
+    public void putShortText(String value) {
+        byte[] text = value.getBytes(StandardCharsets.UTF_8);
+        putByte(text.length);
+        putRaw(text, 0, text.length);
+    }
+
     /** Writes a flag, and the text if there is one. */
     public void putOptionalText(@Nullable String value) {
         putFlag(value != null);
@@ -167,7 +174,13 @@ public final class RecordWriter {
     }
 
     private void require(int more) {
-        if (bytes.length - length < more && (long) length + more > pieceBytes) {
+        if (bytes.length - length < more) {
+            makeRoom(more);
+        }
+    }
+
+    private void makeRoom(int more) {
+        if ((long) length + more > pieceBytes) {
             flush();
         }
         if (bytes.length - length < more) {

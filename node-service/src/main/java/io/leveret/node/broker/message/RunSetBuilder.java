@@ -9,9 +9,9 @@ import java.util.Arrays;
  */
 public final class RunSetBuilder {
     private static final int STRIDE = RunSet.STRIDE;
-    private static final int START_LONGS = 8 * STRIDE;
+    private static final int START_LONGS = STRIDE;
     /** A longer array is not reused for the next set. */
-    private static final int KEPT_LONGS_MAX = 1024 * START_LONGS;
+    private static final int KEPT_LONGS_MAX = 8192 * STRIDE;
 
     private long[] runs = new long[START_LONGS];
     private int length;

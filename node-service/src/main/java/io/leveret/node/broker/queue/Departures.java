@@ -74,6 +74,9 @@ final class Departures {
     }
 
     private long after(long millis) {
+        if (millis == Long.MAX_VALUE) {
+            return LiveMessage.NEVER;
+        }
         long deadline = clock.currentTimeMillis() + millis;
         return deadline < millis ? LiveMessage.NEVER : deadline; // the sum overflows for a very large TTL
     }

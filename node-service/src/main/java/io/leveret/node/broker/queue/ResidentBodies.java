@@ -19,6 +19,9 @@ public final class ResidentBodies {
     /** A lazy queue keeps a few batches in memory, so that a fast consumer needs no disk. */
     private static final long LAZY_BYTES_MAX = 128 * 1024;
 
+    /** Without a backlog, messages are settled before there are so many, which is cheaper than to free them. */
+    private static final long UNREAD_BYTES_MAX = 2 << 20;
+
     private final LiveMessages live;
     private final MemoryBudget budget;
     private final LongPredicate isReadable;
@@ -28,6 +31,7 @@ public final class ResidentBodies {
     private boolean isKeeping = true;
     private int callsToWait;
     private boolean isLazy;
+    private boolean isUnread;
     private long reported;
 
     /** @param isReadable whether the journal has a position on disk */
@@ -50,6 +54,14 @@ public final class ResidentBodies {
         return live.residentBytes() > bytesMax();
     }
 
+    /**
+     * Sets whether this is the mirror of a durable queue. It delivers nothing, so bodies that are on disk would only make work
+     * for the garbage collector.
+     */
+    public void setUnread(boolean isUnread) {
+        this.isUnread = isUnread;
+    }
+
     private long bytesMax() {
         long allowed = budget.queueBytesMax();
         return isLazy ? Math.min(allowed, LAZY_BYTES_MAX) : allowed;
@@ -61,7 +73,8 @@ public final class ResidentBodies {
      */
     public void trim() {
         report();
-        long bytesMax = bytesMax();
+        boolean isAllJournalled = isUnread && live.persistentCount() == live.count();
+        long bytesMax = Math.min(bytesMax(), isAllJournalled ? UNREAD_BYTES_MAX : Long.MAX_VALUE);
         int looks = LOOKED_AT_MAX;
         while (live.residentBytes() > bytesMax && looks-- > 0) {
             if (callsToWait > 0) {

@@ -26,7 +26,8 @@ final class BodyTrim {
     }
 
     /** Called at the end of each batch. */
-    void trim() {
+    void trim(boolean isMirror) {
+        bodies.setUnread(isMirror && replica.state().isDurable());
         bodies.trim();
         // A journal that cannot keep up would hold the same bodies in memory once more.
         if (bodies.isOver() && !replica.disk().isCongested()) {

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.control.MessageTrace;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
@@ -11,6 +12,7 @@ import io.leveret.node.broker.queue.LeaderSubscription;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.QueueEnd;
+import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLeader;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -25,10 +27,12 @@ import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
+import io.leveret.node.runtime.Cancellable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +64,13 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     /** How fast mirrors are synchronised, by node number. Only {@link #status} uses it. */
     private final Map<Integer, SyncPace> paces = new HashMap<>();
 
+    private final SharedDelay.Task lateFlush;
+
+    /** Whether this batch has an event that a client may wait for. Nobody waits for an ack, except in a transaction. */
+    private boolean isUrgent;
+
+    private @Nullable ConfirmTrace trace;
+    private boolean isEnded;
     private boolean isPaused;
     private boolean isEnding;
     private boolean isConsumerLost;
@@ -99,6 +110,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 policy.queue());
         this.lost = new LostBodies(replica, core, this);
         this.plannedMove = new PlannedMove(core, queue, this::serve, PlannedMove.USUAL);
+        this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
     }
 
     void start() {
@@ -132,14 +144,30 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
     void endOfBatch() {
         core.advance();
+        if (trace != null) {
+            trace.look();
+        }
         queue.committed(core.durable(), core.state().end());
-        if (!streams.isEmpty()) {
+        if (isUrgent) {
+            isUrgent = false;
             streams.flush(core);
         }
         for (MirrorSession each : windows.full()) {
             LOG.debug("queue {}: the mirror on node {} leaves too much unanswered", replica.name(), each.node());
             core.endSession(each);
         }
+    }
+
+    private void flushLate() {
+        if (!isEnded) {
+            streams.flushAll(core);
+        }
+    }
+
+    private static boolean isAck(ReplicaRecord record) {
+        return record instanceof ReplicaRecord.Queued queued
+                && queued.event() instanceof QueueEvent.Settled settled
+                && settled.why() == QueueEvent.Reason.ACKED;
     }
 
     void tick(long nowNanos) {
@@ -154,8 +182,23 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     /** The link to another replica has ended. */
     void disconnected(int node) {
+        streams.flush(core); // what waits must not count for the next session
         windows.forget(node);
         core.disconnected(node);
+    }
+
+    /** Follows the next message. Who asks while a trace runs gets the same one. */
+    CompletionStage<MessageTrace> traceNext() {
+        if (trace != null) {
+            return trace.result();
+        }
+        ConfirmTrace begun = new ConfirmTrace(core, context);
+        Cancellable limit = replica.executor().schedule(begun::end, ConfirmTrace.NANOS_MAX);
+        trace = begun;
+        return begun.result().whenComplete((result, failure) -> {
+            limit.cancel();
+            trace = null;
+        });
     }
 
     ReplicationStatus status() {
@@ -238,6 +281,10 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     void end() {
+        isEnded = true;
+        if (trace != null) {
+            trace.end();
+        }
         lost.close();
         windows.close();
         queue.close();
@@ -298,7 +345,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void append(ReplicaRecord record) {
-        disk.append(record);
+        disk.append(record, !isAck(record));
     }
 
     @Override
@@ -308,7 +355,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void send(int node, ReplicaMessage message) {
-        streams.flush(node, core);
+        // Events must not arrive after a message that was sent after them.
+        streams.flush(core);
         boolean isNewSession = message instanceof ReplicaMessage.Adopt
                 || message instanceof ReplicaMessage.CutBegin
                 || message instanceof ReplicaMessage.Survey;
@@ -324,13 +372,18 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
             streams.add(event, disk.head(event), sessions, core);
         }
+        if (isAck(event)) {
+            lateFlush.plan();
+        } else {
+            isUrgent = true;
+        }
         replica.batchEnd().plan();
     }
 
     @Override
     public void committed(List<MirrorSession> sessions) {
-        streams.touch(sessions);
-        replica.batchEnd().plan();
+        streams.committed(sessions);
+        lateFlush.plan();
     }
 
     @Override
@@ -343,12 +396,18 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
-        return queue.publish(message, origin, floor, isResent);
+        MessageId id = queue.publish(message, origin, floor, isResent);
+        if (trace != null && id != null) {
+            trace.accepted(id, message);
+        }
+        return id;
     }
 
     @Override
     public void settle(RunSet ids) {
         queue.settle(ids);
+        isUrgent = true;
+        disk.loop().appended();
     }
 
     @Override

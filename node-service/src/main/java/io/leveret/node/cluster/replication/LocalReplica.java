@@ -296,7 +296,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 leadership.core().received(node, toLeader);
             }
         } else if (mirroring != null && message instanceof ReplicaMessage.ToMirror toMirror) {
-            mirroring.core().received(node, toMirror);
+            mirroring.received(node, toMirror);
         }
         parts.batchEnd().plan();
     }
@@ -352,9 +352,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 nextLeader.advance(leadership.plannedMove(), leadership.epoch());
             }
         } else if (mirroring != null) {
-            mirroring.core().flush();
+            mirroring.endOfBatch();
         }
-        bodies.trim();
+        bodies.trim(mirroring != null);
     }
 
     @Override
@@ -389,7 +389,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             leadership.tick(nowNanos);
             parts.batchEnd().plan();
         } else if (mirroring != null) {
-            mirroring.core().tick();
+            mirroring.tick();
             parts.batchEnd().plan();
         }
     }

@@ -1,7 +1,9 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.control.MessageTrace;
 import io.leveret.node.broker.queue.MemoryBudget;
+import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -316,6 +318,24 @@ public final class LocalReplicas {
         return replica == null
                 ? CompletableFuture.completedFuture(false)
                 : CompletableFuture.supplyAsync(() -> replica.atLeader(act), replica.executor());
+    }
+
+    /** Follows the next message of a queue to its confirm. Fails with {@link QueueUnavailableException} when the leader is not here. */
+    public CompletionStage<MessageTrace> traceNext(QueueName name) {
+        QueuePlacement placement = store.cluster().placement(name);
+        LocalReplica replica = find(name);
+        CompletionStage<MessageTrace> moved = CompletableFuture.failedFuture(
+                new QueueUnavailableException("the leader of " + name + " has changed; try again"));
+        if (placement == null || replica == null) {
+            return moved;
+        }
+        return CompletableFuture.completedFuture(placement.epoch())
+                .thenComposeAsync(
+                        epoch -> {
+                            Leadership leading = replica.leading(epoch);
+                            return leading == null ? moved : leading.traceNext();
+                        },
+                        replica.executor());
     }
 
     /** The state of a queue's replicas as its leader sees it, or null when the leader is not here. */

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.cluster.peer.PeerLink;
@@ -7,6 +8,7 @@ import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
+import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import java.util.List;
 
@@ -15,9 +17,19 @@ import java.util.List;
  * counterpart while the replica leads. Owned by the queue's executor.
  */
 final class Mirroring implements ReplicaOutput {
+    /** More is answered at once, because the leader keeps events in memory until then: see {@link MirrorWindows}. */
+    private static final int UNANSWERED_BYTES_MAX = 128 << 10;
+
     private final ReplicaParts replica;
     private final MirrorCore core;
     private boolean isEnded;
+
+    /** Whether all that came since the last answer went to the journal. */
+    private boolean isAllJournalled = true;
+
+    private int events;
+    private long answeredRecords;
+    private long unansweredBytes;
 
     /**
      * @param boot of this node's process
@@ -46,6 +58,36 @@ final class Mirroring implements ReplicaOutput {
         }
     }
 
+    /** Takes a message of the leader. */
+    void received(int node, ReplicaMessage.ToMirror message) {
+        events = 0;
+        core.received(node, message);
+        isAllJournalled &=
+                message instanceof ReplicaMessage.Events batch && batch.events().size() == events;
+    }
+
+    /**
+     * Answers the leader. A persistent message is confirmed only after the fsync, so one answer at that time also tells
+     * that it was received. A transient message has no fsync to wait for.
+     */
+    void endOfBatch() {
+        if (!isAllJournalled
+                || unansweredBytes > UNANSWERED_BYTES_MAX
+                || !replica.disk().isWaiting()
+                || replica.disk().durableRecords() != answeredRecords) {
+            isAllJournalled = true;
+            unansweredBytes = 0;
+            answeredRecords = replica.disk().durableRecords();
+            core.flush();
+        }
+    }
+
+    /** Also answers while the disk hangs. */
+    void tick() {
+        core.tick();
+        core.flush();
+    }
+
     /** This replica leads, or is closed. */
     void end() {
         isEnded = true;
@@ -54,6 +96,11 @@ final class Mirroring implements ReplicaOutput {
     @Override
     public void append(ReplicaRecord record) {
         replica.disk().append(record);
+        if (record instanceof ReplicaRecord.Queued) {
+            Message message = ReplicaRecordCodec.tail(record);
+            events++;
+            unansweredBytes += message == null ? 0 : message.memoryBytes();
+        }
     }
 
     @Override

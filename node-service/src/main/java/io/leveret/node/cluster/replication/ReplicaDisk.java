@@ -42,7 +42,7 @@ final class ReplicaDisk implements BodyReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisk.class);
     private static final byte[] NONE = new byte[0];
-    private static final int START = 64;
+    private static final int START = 4;
 
     private final Journal journal;
     private final ReplicaLoop loop;
@@ -61,7 +61,7 @@ final class ReplicaDisk implements BodyReader {
     private long durable;
     private boolean isWaiting;
     private boolean isEnded;
-    private final RecordWriter writer = new RecordWriter(256);
+    private final RecordWriter writer = new RecordWriter(0);
     /** The record whose encoding is in the writer. */
     private @Nullable ReplicaRecord written;
 
@@ -96,16 +96,16 @@ final class ReplicaDisk implements BodyReader {
                     BEGIN,
                     0,
                     ByteBuffer.allocate(8).putLong(incarnation).flip());
-            loop.appended();
+            loop.appendedWithoutHurry();
         }
     }
 
-    /** The encoded record without the header and body of its message. Not encoded again if it was appended last. */
+    /** The encoded record without the header and body of its message. Not encoded again if it was appended last. Valid until the next record. */
     ByteBuffer head(ReplicaRecord record) {
         if (written != record) {
             write(record);
         }
-        return ByteBuffer.wrap(writer.toByteArray());
+        return writer.view();
     }
 
     private int write(ReplicaRecord record) {
@@ -122,7 +122,16 @@ final class ReplicaDisk implements BodyReader {
         isEnded = true;
     }
 
+    ReplicaLoop loop() {
+        return loop;
+    }
+
     void append(ReplicaRecord record) {
+        append(record, true);
+    }
+
+    /** @param isUrgent whether a client may wait for the fsync */
+    void append(ReplicaRecord record, boolean isUrgent) {
         if (isEnded) {
             return;
         }
@@ -139,7 +148,11 @@ final class ReplicaDisk implements BodyReader {
             grow();
         }
         positions[(int) (appended++ & (positions.length - 1))] = position;
-        loop.appended();
+        if (isUrgent) {
+            loop.appended();
+        } else {
+            loop.appendedWithoutHurry();
+        }
         if (!isWaiting) {
             isWaiting = true;
             loop.await(listener);
@@ -187,6 +200,15 @@ final class ReplicaDisk implements BodyReader {
         }
         isWaiting = durable < appended;
         return isWaiting;
+    }
+
+    /** Whether records wait for an fsync. */
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    long durableRecords() {
+        return durable;
     }
 
     boolean isOnDisk(long position) {

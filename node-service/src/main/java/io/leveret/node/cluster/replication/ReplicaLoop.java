@@ -2,8 +2,11 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.node.journal.Journal;
 import io.leveret.node.runtime.SerialExecutor;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -23,15 +26,21 @@ final class ReplicaLoop {
         void tick(long nowNanos);
     }
 
+    /** See {@link #soon}. */
+    private static final Duration SOON = Duration.ofMillis(5);
+
     private final SerialExecutor executor;
+    private final SharedDelay soon;
+    private final SharedDelay.Task lateCommit;
     private final Journal journal;
     private final AtomicBoolean isHopping = new AtomicBoolean();
     private final Runnable hop = this::hop;
     private final Runnable commit = this::commit;
-    private final List<Listener> listeners = new ArrayList<>();
+    private final Set<Listener> listeners = new LinkedHashSet<>();
     private List<Listener> waiting = new ArrayList<>();
     private List<Listener> stillWaiting = new ArrayList<>();
     private boolean isCommitDue;
+    private boolean isCommitOwed;
     /** The durable position of which the replicas were told last. */
     private long toldPosition;
 
@@ -40,6 +49,12 @@ final class ReplicaLoop {
     ReplicaLoop(SerialExecutor executor, Journal journal) {
         this.executor = executor;
         this.journal = journal;
+        this.soon = new SharedDelay(executor, SOON);
+        this.lateCommit = soon.task(() -> {
+            if (isCommitOwed) {
+                appended();
+            }
+        });
     }
 
     SerialExecutor executor() {
@@ -54,7 +69,19 @@ final class ReplicaLoop {
         }
     }
 
+    /** A record was appended for which nobody waits. It shares the fsync of the next one, if that comes soon. */
+    void appendedWithoutHurry() {
+        isCommitOwed = true;
+        lateCommit.plan();
+    }
+
+    /** For work that no client waits for. Under load the next publish takes it along, which saves frames and fsyncs. */
+    SharedDelay soon() {
+        return soon;
+    }
+
     private void commit() {
+        isCommitOwed = false;
         isCommitDue = false;
         journal.commit();
         // The journal may have written the record before the replica was added to the list, and then told nobody.

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.Origin;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
 import io.leveret.node.broker.queue.QueueEvent.Published;
@@ -20,8 +22,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueEventCodecTest {
+    private static ByteBuffer encode(QueueEvent event) {
+        RecordWriter out = new RecordWriter();
+        QueueEventCodec.writeHead(out, event);
+        if (event instanceof QueueEvent.Published published) {
+            out.putBuffer(ByteBuffer.wrap(published.message().header()));
+            out.putBuffer(ByteBuffer.wrap(published.message().body()));
+        }
+        return ByteBuffer.wrap(out.toByteArray());
+    }
+
+    private static QueueEvent decode(ByteBuffer source) {
+        byte[] bytes = new byte[source.remaining()];
+        source.get(bytes);
+        return QueueEventCodec.decode(new RecordReader(bytes));
+    }
+
     private static String hex(QueueEvent event) {
-        ByteBuffer encoded = QueueEventCodec.encode(event);
+        ByteBuffer encoded = encode(event);
         byte[] bytes = new byte[encoded.remaining()];
         encoded.get(bytes);
         return HexFormat.of().formatHex(bytes);
@@ -34,7 +52,11 @@ class QueueEventCodecTest {
         }
         Published a = (Published) actual;
         Published e = (Published) expected;
-        assertThat(a).usingRecursiveComparison().isEqualTo(e);
+        assertThat(a)
+                .usingRecursiveComparison()
+                .ignoringFields("message.origin")
+                .isEqualTo(e);
+        assertThat(a.message().origin()).isEqualTo(e.origin());
         assertThat(a.message().isPersistent()).isEqualTo(e.message().isPersistent());
     }
 
@@ -59,16 +81,16 @@ class QueueEventCodecTest {
         Random random = new Random(seed);
         for (int round = 0; round < 2000; round++) {
             QueueEvent event = randomEvent(random);
-            ByteBuffer encoded = QueueEventCodec.encode(event);
-            assertSame(QueueEventCodec.decode(encoded.duplicate()), event);
+            ByteBuffer encoded = encode(event);
+            assertSame(decode(encoded.duplicate()), event);
             assertSame(
-                    QueueEventCodec.decode(ByteBuffer.allocateDirect(encoded.remaining())
+                    decode(ByteBuffer.allocateDirect(encoded.remaining())
                             .put(encoded.duplicate())
                             .flip()),
                     event);
             ByteBuffer cut = encoded.duplicate();
             cut.limit(random.nextInt(cut.limit()));
-            assertThatThrownBy(() -> QueueEventCodec.decode(cut)).isInstanceOf(CodecException.class);
+            assertThatThrownBy(() -> decode(cut)).isInstanceOf(CodecException.class);
         }
     }
 
@@ -118,13 +140,13 @@ class QueueEventCodecTest {
                     bytes[0] = (byte) (0x11 + random.nextInt(3));
                 }
             } else {
-                ByteBuffer encoded = QueueEventCodec.encode(randomEvent(random));
+                ByteBuffer encoded = encode(randomEvent(random));
                 bytes = new byte[encoded.remaining()];
                 encoded.get(bytes);
                 bytes[random.nextInt(Math.min(30, bytes.length))] ^= (byte) (1 << random.nextInt(8));
             }
             try {
-                QueueEventCodec.decode(ByteBuffer.wrap(bytes));
+                decode(ByteBuffer.wrap(bytes));
             } catch (CodecException refused) {
                 assertThat(refused.getMessage()).isNotEmpty();
             }

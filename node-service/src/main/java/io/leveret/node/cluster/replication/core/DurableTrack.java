@@ -8,7 +8,7 @@ import io.leveret.node.broker.message.MessageId;
  * them. Bound: the records that the journal has not written yet.
  */
 final class DurableTrack {
-    private static final int START = 64;
+    private static final int START = 2;
 
     private long appended;
     private long durable;

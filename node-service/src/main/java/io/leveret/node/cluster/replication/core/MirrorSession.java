@@ -87,6 +87,11 @@ public final class MirrorSession {
         return received;
     }
 
+    /** The last event that the mirror has on disk, by its own answer. */
+    public MessageId durable() {
+        return durable;
+    }
+
     /** Whether the mirror gets the leader's events. */
     boolean isStreaming() {
         return stage != Stage.MERGING;

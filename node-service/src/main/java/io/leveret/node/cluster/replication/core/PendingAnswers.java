@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * to a channel become one range. Owned by the queue's executor. Bound: as for the tail of {@link ReplicaState}.
  */
 final class PendingAnswers {
-    private static final int START = 64;
+    private static final int START = 2;
 
     private long[] epochs = new long[START];
     private long[] indexes = new long[START];

@@ -134,21 +134,21 @@ public final class ReplicaRecordCodec {
             if (queued.event() instanceof QueueEvent.Published published) {
                 writeEntry(out, LiveMessage.of(queued.id(), published));
                 int described = out.length() - start;
-                out.putBuffer(QueueEventCodec.encodeHead(published));
+                QueueEventCodec.writeHead(out, published);
                 return described;
             }
             out.putId(queued.id());
-            out.putBuffer(QueueEventCodec.encodeHead(queued.event()));
+            QueueEventCodec.writeHead(out, queued.event());
         } else if (record instanceof ReplicaRecord.Merged merged) {
             writeEntry(out, merged.copy().entry(true));
             int described = out.length() - start;
             out.putId(merged.id());
-            out.putBuffer(QueueEventCodec.encodeHead(event(merged.copy())));
+            QueueEventCodec.writeHead(out, event(merged.copy()));
             return described;
         } else if (record instanceof ReplicaRecord.Backfilled backfilled) {
             writeEntry(out, backfilled.copy().entry(false));
             int described = out.length() - start;
-            out.putBuffer(QueueEventCodec.encodeHead(event(backfilled.copy())));
+            QueueEventCodec.writeHead(out, event(backfilled.copy()));
             return described;
         } else {
             writeRest(out, record);
@@ -160,7 +160,7 @@ public final class ReplicaRecordCodec {
         if (record instanceof ReplicaRecord.Purged purged) {
             out.putId(purged.id());
             out.putRuns(purged.kept());
-            out.putBuffer(QueueEventCodec.encodeHead(purged.event()));
+            QueueEventCodec.writeHead(out, purged.event());
         } else if (record instanceof ReplicaRecord.SettledElsewhere settled) {
             out.putId(settled.id());
             out.putRuns(settled.ids());
@@ -247,7 +247,7 @@ public final class ReplicaRecordCodec {
         switch (type) {
             case PUBLISHED -> {
                 LiveMessage entry = readEntry(in);
-                record = new ReplicaRecord.Queued(entry.id(), named(published(in)));
+                record = new ReplicaRecord.Queued(entry.id(), published(in));
             }
             case MERGED -> {
                 LiveMessage entry = readEntry(in);
@@ -260,7 +260,7 @@ public final class ReplicaRecordCodec {
             }
             case QUEUED -> {
                 MessageId id = in.getId();
-                if (!(QueueEventCodec.decode(in.rest()) instanceof QueueEvent.Settled settled)) {
+                if (!(QueueEventCodec.decode(in) instanceof QueueEvent.Settled settled)) {
                     throw new CodecException("not a settle");
                 }
                 record = new ReplicaRecord.Queued(id, settled);
@@ -268,7 +268,7 @@ public final class ReplicaRecordCodec {
             case PURGED -> {
                 MessageId id = in.getId();
                 RunSet kept = in.getRuns();
-                if (!(QueueEventCodec.decode(in.rest()) instanceof QueueEvent.Purged purged)) {
+                if (!(QueueEventCodec.decode(in) instanceof QueueEvent.Purged purged)) {
                     throw new CodecException("not a purge");
                 }
                 record = new ReplicaRecord.Purged(id, purged, kept);
@@ -312,21 +312,10 @@ public final class ReplicaRecordCodec {
     }
 
     private static QueueEvent.Published published(RecordReader in) {
-        if (QueueEventCodec.decode(in.rest()) instanceof QueueEvent.Published published) {
+        if (QueueEventCodec.decode(in) instanceof QueueEvent.Published published) {
             return published;
         }
         throw new CodecException("not a publish");
-    }
-
-    /** The message of the event carries its origin. */
-    private static QueueEvent.Published named(QueueEvent.Published event) {
-        return new QueueEvent.Published(
-                event.message().withOrigin(event.origin()),
-                event.origin(),
-                event.floor(),
-                event.isResent(),
-                event.priority(),
-                event.expiresAtMillis());
     }
 
     private static QueueEvent.Published event(MessageCopy copy) {

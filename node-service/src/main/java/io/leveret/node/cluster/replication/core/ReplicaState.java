@@ -132,7 +132,8 @@ public final class ReplicaState {
         return dedupe;
     }
 
-    MessageId durableEnd() {
+    /** The last event on this disk. */
+    public MessageId durableEnd() {
         return disk.end(end);
     }
 
