@@ -56,8 +56,12 @@
                   <mapper><type>perm</type><prefix>/usr/share/leveret/leveretctl</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${top}/bin</src><includes>run-node,run-admin,leveretctl</includes>
+                  <type>directory</type><src>${top}/bin</src><includes>run-node,prepare-node,run-admin,leveretctl</includes>
                   <mapper><type>perm</type><prefix>/usr/share/leveret/bin</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <type>file</type><src>${top}/bin/compiler-directives.json</src>
+                  <dst>/usr/share/leveret/bin/compiler-directives.json</dst>
                 </data>
                 <data>
                   <type>directory</type><src>${project.basedir}/src/bin</src>

@@ -1,30 +1,21 @@
 package io.leveret.node;
 
-import io.leveret.node.control.ControlApi;
-import io.leveret.node.control.ControlServer;
-import io.leveret.node.runtime.FatalFaultHandler;
+import io.leveret.model.settings.InvalidSettingsException;
+import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.runtime.NamedThreads;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import io.leveret.model.settings.InvalidSettingsException;
+import java.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.leveret.node.prometheus.MetricsServer;
-import io.leveret.node.runtime.NamedThreads;
-import org.springframework.core.NestedExceptionUtils;
-import java.util.Objects;
-import io.leveret.model.settings.RabbitMqSettings;
-import io.leveret.node.runtime.SecureRandomness;
-import java.security.Security;
-import io.leveret.node.runtime.SystemClock;
-import io.leveret.node.tls.TlsMaterial;
-import io.leveret.node.tls.WatchedBundles;
 import org.springframework.boot.system.ApplicationPid;
+import org.springframework.core.NestedExceptionUtils;
+
 /**
  * The process of a node. It reads the settings from the environment, and runs the HTTP servers and the broker. It has no
  * Spring context, which would take half of the time of a start.
  */
-public final class NodeApplication implements AutoCloseable {
+public final class NodeApplication {
     private static final Logger LOG = LoggerFactory.getLogger(NodeApplication.class);
 
     /** The exit status for unusable settings: EX_CONFIG of sysexits. */
@@ -32,28 +23,8 @@ public final class NodeApplication implements AutoCloseable {
 
     private static final int EXIT_FAILED = 1;
     private static final String NAMES_KEPT_SECONDS = "5";
-    private static final String VERSION =
-            Objects.requireNonNullElse(NodeApplication.class.getPackage().getImplementationVersion(), "unpackaged");
 
-    private final NodeProcess process;
-    private final Opened opened = new Opened();
-    private volatile boolean isReady;
-
-    /**
-     * Opens the ports for HTTP. They answer in any state of the broker.
-     *
-     * @throws RuntimeException when a port is taken, or a certificate cannot be used
-     */
-    NodeApplication(NodeConfig config) {
-        TlsSettings tls = config.tls();
-        TlsMaterial material = tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
-        process = new NodeProcess(config, new FatalFaultHandler(), VERSION, material, serves -> isReady = serves);
-        opened.add(new MetricsServer(config.metrics(), process::metrics));
-        opened.add(new ControlServer(
-                new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
-                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
-                () -> isReady));
-    }
+    private NodeApplication() {}
 
     /** Returns when the broker accepts clients. The threads of the HTTP servers keep the process alive. */
     @SuppressWarnings("IllegalCatch") // the last place to report in one line why the node cannot start
@@ -69,11 +40,14 @@ public final class NodeApplication implements AutoCloseable {
             end(EXIT_CONFIG, e);
             return;
         }
-        LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), VERSION, Runtime.version());
+        LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), ServedNode.VERSION, Runtime.version());
         settings.remarks().forEach(LOG::warn);
         writePid(settings.environment().getOrDefault("LEVERET_PID_FILE", ""));
         try {
-            NodeApplication node = new NodeApplication(config);
+            if (config.limits().warmUpMessages() > 0) {
+                Training.warmUp(config.limits().warmUpMessages());
+            }
+            ServedNode node = new ServedNode(config);
             NamedThreads.atExit("stop", node::close);
             node.boot();
         } catch (RuntimeException | Error e) {
@@ -82,11 +56,6 @@ public final class NodeApplication implements AutoCloseable {
         if (settings.environment().containsKey(SystemdNotice.SOCKET)) {
             SystemdNotice.ready();
         }
-    }
-
-    /** See {@link NodeProcess#boot}. */
-    void boot() {
-        process.boot();
     }
 
     /** Scripts learn from this file that the process exists. */
@@ -110,18 +79,13 @@ public final class NodeApplication implements AutoCloseable {
     private static void forgetAddressesSoon() {
         Security.setProperty("networkaddress.cache.ttl", NAMES_KEPT_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        // gRPC, which Raft uses, has a cache of its own. It reads the system property.
+        System.setProperty("networkaddress.cache.ttl", NAMES_KEPT_SECONDS);
     }
 
     private static void end(int status, Throwable cause) {
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         System.err.println("this node cannot start: " + reason.replace('\n', ' '));
         System.exit(status);
-    }
-
-    /** Stops the broker as planned, and then closes the ports. */
-    @Override
-    public void close() {
-        process.stopBroker();
-        opened.close();
     }
 }

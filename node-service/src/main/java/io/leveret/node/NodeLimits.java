@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.ByteSize;
 import io.leveret.node.amqp.server.ServerLimits;
+import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.ResourceWatch;
 import java.util.Map;
@@ -15,17 +16,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param totalMemoryBytes taken for the memory of the machine; 0: what the machine has
  * @param channelMax maximum number of channels per connection, offered to clients
+ * @param eventLoops the number of threads for connections and queues
+ * @param warmUpMessages how many messages the node sends to itself before it starts
  */
 record NodeLimits(
         ServerLimits server,
         int channelMax,
         @Nullable String memoryHighWatermark,
         @Nullable String diskFreeLimit,
-        long totalMemoryBytes) {
+        long totalMemoryBytes,
+        int eventLoops,
+        int warmUpMessages) {
     private static final String MEMORY = "LEVERET_VM_MEMORY_HIGH_WATERMARK";
     private static final String DISK = "LEVERET_DISK_FREE_LIMIT";
     private static final int CHANNELS_USUAL = 2047;
     private static final int CHANNELS_MOST = 65_535;
+    private static final int LOOPS_MOST = 1024;
+    private static final int WARM_UP_MOST = 1_000_000;
 
     /**
      * @param heapBytes maximum size of the heap
@@ -45,7 +52,9 @@ record NodeLimits(
                 channels == 0 ? CHANNELS_MOST : (int) channels,
                 settings.given(MEMORY),
                 settings.given(DISK),
-                number(settings, "LEVERET_TOTAL_MEMORY", 0, 1, Long.MAX_VALUE));
+                number(settings, "LEVERET_TOTAL_MEMORY", 0, 1, Long.MAX_VALUE),
+                (int) number(settings, "LEVERET_EVENT_LOOPS", EventLoops.usualCount(), 1, LOOPS_MOST),
+                (int) number(settings, "LEVERET_WARM_UP_MESSAGES", 0, 0, WARM_UP_MOST));
         watermark(MEMORY, limits.memoryHighWatermark, 1, 1);
         watermark(DISK, limits.diskFreeLimit, 1, Long.MAX_VALUE);
         return limits;

@@ -235,6 +235,16 @@ final class NodeProcess implements NodeControl, MemberControl {
         }
     }
 
+    /** Ends the broker for good, without handing its queues over. */
+    void abandon() {
+        isStopAsked = true;
+        hasRun.complete(false);
+        Broker running = broker;
+        if (running != null) {
+            running.abandon();
+        }
+    }
+
     @Override
     public void forceBoot() {
         whileStopped(() -> {

@@ -1,40 +1,51 @@
 package io.leveret.node;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
+import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
-import java.util.concurrent.CountDownLatch;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.util.Iterator;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
+import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import java.nio.file.Path;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.SecureRandomness;
-import java.util.stream.Stream;
+import io.leveret.node.runtime.WorkerPool;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import io.leveret.node.runtime.WorkerPool;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.MessageProperties;
-import java.net.ServerSocket;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * Runs a cluster of two nodes in this process, sends some messages through a mirrored queue, and ends. {@code
- * bin/prepare-node} archives the classes that this loads. The nodes use free ports of the loopback address.
+ * Runs a cluster of two nodes in this process, and sends messages through a mirrored queue. {@code bin/prepare-node}
+ * archives the classes that this loads, and a node may warm up with it. The nodes use free ports of the loopback address.
  */
 public final class Training {
+    private static final Logger LOG = LoggerFactory.getLogger(Training.class);
+
+    /** Publisher and consumer, each at the leader or at the mirror. */
+    private static final int ROLES = 4;
+
+    private static final int BATCHES = 10;
+    private static final int ACKED_TOGETHER = 10;
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORTS_OF_NODE = 6;
-    private static final int MESSAGES = 100;
-    private static final long SECONDS_MAX = 300;
+    private static final int BATCH = 200;
+    private static final int BODY_BYTES = 100;
+    private static final long SECONDS_MAX = 120;
     private static final String QUEUE = "training";
     private static final String DEFINITIONS = """
             {"policies": [{"vhost": "/", "name": "all", "pattern": ".*", "definition": {"ha-mode": "all"}}]}""";
@@ -46,52 +57,84 @@ public final class Training {
     public static void main(String[] arguments) {
         int status = 0;
         try {
-            run(Path.of(arguments[0]));
+            NodeLog.configure("info");
+            run(Path.of(arguments[0]), 1);
         } catch (Exception e) {
-            LoggerFactory.getLogger(Training.class).error("the training has failed", e);
+            LOG.error("the training has failed", e);
             status = 1;
         }
         Runtime.getRuntime().halt(status);
     }
 
-    private static void run(Path folder) throws Exception {
-        NodeLog.configure("info");
+    /** Lets Java compile the path of a message before clients come. A failure only costs that. */
+    @SuppressWarnings("IllegalCatch") // the node can serve without it
+    static void warmUp(int messages) {
+        LOG.info("warming up with {} messages", messages);
+        try {
+            Path folder = Files.createTempDirectory("leveret-warm-up");
+            try (Opened after = new Opened()) {
+                after.add(() -> FileTree.delete(folder));
+                after.add(NodeLog.errorsOnly());
+                run(folder, messages);
+            }
+        } catch (Exception e) {
+            LOG.warn("the warm-up has failed, so the first messages will be slower: {}", e.toString());
+        }
+    }
+
+    private static void run(Path folder, int messages) throws Exception {
         List<NodeConfig> nodes = configure(folder);
-        List<NodeApplication> running = nodes.stream().map(NodeApplication::new).toList();
-try (WorkerPool starts = new WorkerPool("training", nodes.size(), 1)) {
-            CompletableFuture.allOf(running.stream()
-                            .map(each -> CompletableFuture.runAsync(each::boot, starts))
+        try (Opened opened = new Opened()) {
+            WorkerPool starts = opened.add(new WorkerPool("training", nodes.size(), 1));
+            CompletableFuture.allOf(nodes.stream()
+                            .map(each -> {
+                                ServedNode node = new ServedNode(each);
+                                opened.add(node::abandon);
+                                return CompletableFuture.runAsync(node::boot, starts);
+                            })
                             .toArray(CompletableFuture[]::new))
                     .get(SECONDS_MAX, TimeUnit.SECONDS);
+            // Java compiles only the branches that it has seen, so the roles change often.
+            for (int round = 0; round < Math.max(ROLES, messages / (BATCHES * BATCH)); round++) {
+                try (Connection from = connect(nodes.get(round % 2));
+                        Connection to = connect(nodes.get(round / 2 % 2))) {
+                    publishAndConsume(
+                            from.createChannel(), to.createChannel(), messages < BATCHES * BATCH ? 1 : BATCHES);
+                }
+            }
         }
-        for (NodeConfig each : nodes) {
-            publishAndConsume(each);
-        }
-        // Hazelcast starts last, and a stop waits for it.
-        running.get(0).close();
     }
 
     private static List<NodeConfig> configure(Path folder) throws Exception {
         Iterator<Integer> ports = freePorts(2 * PORTS_OF_NODE).iterator();
         List<MemberAddress> members = Stream.of("a@localhost", "b@localhost")
-                .map(name -> new MemberAddress(new NodeName(name), LOOPBACK, ports.next(), ports.next(), ports.next(), ports.next()))
+                .map(name -> new MemberAddress(
+                        new NodeName(name), LOOPBACK, ports.next(), ports.next(), ports.next(), ports.next()))
                 .toList();
         byte[] random = new byte[Long.BYTES * 2];
         new SecureRandomness().fill(random);
         Map<String, String> settings = new HashMap<>(Map.of(
-                "LEVERET_INITIAL_MEMBERS", members.get(0) + "," + members.get(1),
-                "LEVERET_SECRET", HexFormat.of().formatHex(random),
-                "LEVERET_DEFAULT_PASS", HexFormat.of().formatHex(random),
-                "LEVERET_BIND", LOOPBACK,
-                "LEVERET_DISK_FREE_LIMIT", "1MB",
-                "LEVERET_LOAD_DEFINITIONS", Files.writeString(folder.resolve("definitions.json"), DEFINITIONS).toString()));
+                "LEVERET_INITIAL_MEMBERS",
+                members.get(0) + "," + members.get(1),
+                "LEVERET_SECRET",
+                HexFormat.of().formatHex(random),
+                "LEVERET_DEFAULT_PASS",
+                HexFormat.of().formatHex(random),
+                "LEVERET_BIND",
+                LOOPBACK,
+                "LEVERET_DISK_FREE_LIMIT",
+                "1MB",
+                "LEVERET_LOAD_DEFINITIONS",
+                Files.writeString(folder.resolve("definitions.json"), DEFINITIONS)
+                        .toString()));
         List<NodeConfig> nodes = new ArrayList<>();
         for (MemberAddress each : members) {
             settings.put("LEVERET_NODE_NAME", each.name().value());
             settings.put("LEVERET_DATA", folder.resolve(each.name().value()).toString());
             settings.put("LEVERET_AMQP_PORT", ports.next().toString());
             settings.put("LEVERET_METRICS_PORT", ports.next().toString());
-            nodes.add(NodeConfig.fromEnvironment(RabbitMqSettings.read(settings, RabbitMqSettings.hostName()).environment()));
+            nodes.add(NodeConfig.fromEnvironment(
+                    RabbitMqSettings.read(settings, RabbitMqSettings.hostName()).environment()));
         }
         return nodes;
     }
@@ -100,33 +143,51 @@ try (WorkerPool starts = new WorkerPool("training", nodes.size(), 1)) {
         List<Integer> ports = new ArrayList<>();
         try (Opened sockets = new Opened()) {
             while (ports.size() < count) {
-                ports.add(sockets.add(new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))).getLocalPort());
+                ports.add(sockets.add(new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK)))
+                        .getLocalPort());
             }
         }
         return ports;
     }
 
-    private static void publishAndConsume(NodeConfig node) throws IOException, TimeoutException, InterruptedException {
+    private static Connection connect(NodeConfig node) throws IOException, TimeoutException {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost(LOOPBACK);
         factory.setPort(node.amqp().port());
         factory.setPassword(node.firstStart().password());
-        try (Connection connection = factory.newConnection(); Channel channel = connection.createChannel()) {
-            channel.queueDeclare(QUEUE, true, false, false, null);
-            channel.queueBind(QUEUE, "amq.topic", "#");
-            channel.confirmSelect();
-            channel.basicQos(1);
-            CountDownLatch acked = new CountDownLatch(MESSAGES);
-            channel.basicConsume(QUEUE, (tag, delivery) -> {
-                channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
-                acked.countDown();
-            }, tag -> {});
-            for (int i = 0; i < MESSAGES; i++) {
-                channel.basicPublish("amq.topic", QUEUE, MessageProperties.PERSISTENT_BASIC, new byte[i]);
+        factory.setAutomaticRecoveryEnabled(false);
+        return factory.newConnection();
+    }
+
+    private static void publishAndConsume(Channel publisher, Channel consumer, int batches)
+            throws IOException, TimeoutException, InterruptedException {
+        publisher.queueDeclare(QUEUE, true, false, false, null);
+        publisher.queueBind(QUEUE, "amq.direct", QUEUE);
+        publisher.confirmSelect();
+        consumer.basicQos(BATCH);
+        CountDownLatch delivered = new CountDownLatch(batches * BATCH);
+        consumer.basicConsume(
+                QUEUE,
+                (tag, delivery) -> {
+                    long number = delivery.getEnvelope().getDeliveryTag();
+                    if (number % ACKED_TOGETHER == 0) {
+                        consumer.basicAck(number, true);
+                    }
+                    delivered.countDown();
+                },
+                tag -> {});
+        for (int batch = 0; batch < batches; batch++) {
+            for (int i = 0; i < BATCH; i++) {
+                publisher.basicPublish(
+                        batch % 2 == 0 ? "amq.direct" : "",
+                        QUEUE,
+                        batch == 1 ? MessageProperties.BASIC : MessageProperties.PERSISTENT_BASIC,
+                        new byte[BODY_BYTES + i]);
             }
-            if (!acked.await(SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new TimeoutException("the messages were not delivered");
-            }
+            publisher.waitForConfirmsOrDie(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
+        }
+        if (!delivered.await(SECONDS_MAX, TimeUnit.SECONDS)) {
+            throw new TimeoutException("the messages were not delivered");
         }
     }
 }

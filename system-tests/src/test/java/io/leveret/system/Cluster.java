@@ -186,6 +186,8 @@ final class Cluster extends BrokerCluster {
         // The second compiler takes half of the time of a start, which does not pay off in a node that lives for
         // minutes.
         environment.putIfAbsent("LEVERET_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
+        // As on a larger machine, where messages pass from loop to loop.
+        environment.putIfAbsent("LEVERET_EVENT_LOOPS", "2");
         // As long as clients here wait. When a busy machine elects for longer, refusing and cancelling would be no
         // fault.
         environment.putIfAbsent("LEVERET_PUBLISH_DEADLINE_SECONDS", "60");

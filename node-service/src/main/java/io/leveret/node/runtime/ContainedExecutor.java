@@ -23,13 +23,13 @@ public final class ContainedExecutor implements SerialExecutor {
     }
 
     /** Runs the task now. Called on the loop. */
+    @SuppressWarnings("IllegalCatch") // an executor edge: here a fault of one part ends
     public void call(Runnable task) {
-        ask(
-                () -> {
-                    task.run();
-                    return true;
-                },
-                false);
+        try {
+            task.run();
+        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
+            broken.accept(e);
+        }
     }
 
     /** The answer of the part, or the other one if it breaks. Called on the loop. */

@@ -33,7 +33,7 @@ public final class EventLoops implements AutoCloseable {
     private final List<SerialExecutor> all = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
 
-    /** @param count number of loops, at least 1; one per core is best */
+    /** @param count number of loops, at least 1 */
     public EventLoops(int count, FaultHandler faults) {
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("leveret-loop", true), handlers);
@@ -42,6 +42,11 @@ public final class EventLoops implements AutoCloseable {
             executors.put((EventLoop) each, executor);
             all.add(executor);
         });
+    }
+
+    /** One core stays free for the journal and for the threads of Java. A loop without a core only adds wake-ups. */
+    public static int usualCount() {
+        return Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
     }
 
     /** The next loop in turn, for a component that lives on one loop. Any thread. */

@@ -20,6 +20,7 @@ final class LoopExecutor implements SerialExecutor {
     /** The tasks for each other executor from this batch. Accessed on the loop only. Bound: the work of one batch. */
     private final Map<SerialExecutor, ArrayList<Runnable>> handedOver = new IdentityHashMap<>();
 
+    private final Runnable endBatch = this::endBatch;
     private boolean isEndAnnounced;
 
     LoopExecutor(EventLoop loop, FaultHandler faults) {
@@ -61,7 +62,7 @@ final class LoopExecutor implements SerialExecutor {
         endOfBatch.add(task);
         if (!isEndAnnounced) {
             isEndAnnounced = true;
-            ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(this::endBatch);
+            ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endBatch);
         }
     }
 
@@ -84,11 +85,11 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     private void endBatch() {
-        isEndAnnounced = false;
         // Tasks that were added in the meantime belong to this batch, because the earlier ones caused them.
         for (Runnable task = endOfBatch.poll(); task != null; task = endOfBatch.poll()) {
             guarded(task);
         }
+        isEndAnnounced = false;
     }
 
     @Override

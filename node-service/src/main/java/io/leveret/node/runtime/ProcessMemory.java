@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ProcessMemory implements MemoryReadings {
     private static final double HEAP_FULL = 0.9;
     private static final Path STATUS = Path.of("/proc/self/status");
+    private static final String RESIDENT = "VmRSS:";
 
     private final List<MemoryPoolMXBean> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -74,10 +76,12 @@ final class ProcessMemory implements MemoryReadings {
 
     private static long residentBytes() {
         try {
-            for (String line : Files.readAllLines(STATUS)) {
-                if (line.startsWith("VmRSS:")) {
-                    return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
-                }
+            String status = Files.readString(STATUS, StandardCharsets.ISO_8859_1);
+            int at = status.indexOf(RESIDENT);
+            if (at >= 0) {
+                return Long.parseLong(status.substring(at + RESIDENT.length(), status.indexOf("kB", at))
+                                .strip())
+                        * 1024;
             }
         } catch (IOException | NumberFormatException e) {
             // Other systems than Linux have no such file, so the size of the heap is used.

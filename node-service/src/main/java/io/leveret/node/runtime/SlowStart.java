@@ -1,11 +1,12 @@
 package io.leveret.node.runtime;
 
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
-import java.io.Closeable;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Starts a part on a thread of its own, because the node need not wait for it. A part that cannot start stops the node.
  *
@@ -21,7 +22,10 @@ public final class SlowStart<T extends Closeable> implements Closeable {
      * @param started gets the part on that thread
      */
     public SlowStart(String name, Supplier<T> start, Consumer<T> started, FaultHandler faults) {
-        CompletableFuture.supplyAsync(start, task -> NamedThreads.named("leveret-start-" + name, task).start())
+        CompletableFuture.supplyAsync(
+                        start,
+                        task -> NamedThreads.named("leveret-start-" + name, task)
+                                .start())
                 .whenComplete((running, failure) -> {
                     part.complete(running);
                     if (failure == null) {

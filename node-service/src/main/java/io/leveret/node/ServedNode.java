@@ -1,0 +1,57 @@
+package io.leveret.node;
+
+import io.leveret.node.control.ControlApi;
+import io.leveret.node.control.ControlServer;
+import io.leveret.node.prometheus.MetricsServer;
+import io.leveret.node.runtime.FatalFaultHandler;
+import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.tls.WatchedBundles;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+
+/** A {@link NodeProcess} with its certificates and its HTTP servers. */
+final class ServedNode implements AutoCloseable {
+    static final String VERSION =
+            Objects.requireNonNullElse(ServedNode.class.getPackage().getImplementationVersion(), "unpackaged");
+
+    private final NodeProcess process;
+    private final Opened opened = new Opened();
+    private volatile boolean isReady;
+
+    /**
+     * Opens the ports for HTTP. They answer in any state of the broker.
+     *
+     * @throws RuntimeException when a port is taken, or a certificate cannot be used
+     */
+    ServedNode(NodeConfig config) {
+        TlsSettings tls = config.tls();
+        TlsMaterial material =
+                tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
+        process = new NodeProcess(config, new FatalFaultHandler(), VERSION, material, serves -> isReady = serves);
+        opened.add(new MetricsServer(config.metrics(), process::metrics));
+        opened.add(new ControlServer(
+                new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
+                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
+                () -> isReady));
+    }
+
+    /** See {@link NodeProcess#boot}. */
+    void boot() {
+        process.boot();
+    }
+
+    /** Stops the broker as planned, and then closes the ports. */
+    @Override
+    public void close() {
+        process.stopBroker();
+        opened.close();
+    }
+
+    /** Closes all at once, and tells no other node. */
+    void abandon() {
+        process.abandon();
+        opened.close();
+    }
+}
