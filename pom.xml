@@ -38,7 +38,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <!-- Boot manages 5.5; 5.7 is the line whose open-source behaviour was tried for this project. -->
     <hazelcast.version>5.7.0</hazelcast.version>
-    <!-- The first release with ratis-metrics-default, which the server needs at run time. -->
+    <!-- RatisInternals reaches private parts of this version. -->
     <ratis.version>3.2.2</ratis.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Persistent maps: a change to a definition copies a path, not the map. -->
@@ -74,7 +74,6 @@
       <dependency><groupId>com.hazelcast</groupId><artifactId>hazelcast</artifactId><version>${hazelcast.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
-      <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>

@@ -1,7 +1,5 @@
 package io.leveret.node;
 
-import io.leveret.node.cluster.membership.MembershipSettings;
-import io.leveret.node.runtime.SlowStart;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
@@ -20,6 +18,7 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.discovery.RosterKeeper;
 import io.leveret.node.cluster.membership.HazelcastMembership;
+import io.leveret.node.cluster.membership.MembershipSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
@@ -48,6 +47,7 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.runtime.SlowStart;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.shovel.Shovels;
@@ -57,8 +57,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -158,7 +156,7 @@ final class Broker {
         this.faults = faults;
         boolean isComplete = false;
         try {
-            loops = open(new EventLoops(Runtime.getRuntime().availableProcessors(), faults));
+            loops = open(new EventLoops(config.limits().eventLoops(), faults));
             WorkerPool handshakes = open(new WorkerPool("tls", TLS_THREADS, TLS_WAITING_MAX));
             WorkerPool changes = open(new WorkerPool("events", 1, EVENTS_WAITING_MAX));
             open(data.lock());
@@ -170,7 +168,7 @@ final class Broker {
             store = open(new RatisMetadataStore(settings.metadata(data.path()), identity, placement, clock, faults));
             transport = open(new NettyPeerTransport(settings.peers(identity, handshakes), loops, randomness));
             MetadataBarrier barrier =
-                    new MetadataBarrier(this::othersUp, store::clusterUpToDate, transport, loops.next());
+                    new MetadataBarrier(this::othersUp, store::applied, store::reach, transport, loops.next());
             store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, settings.replication(), false));
@@ -301,6 +299,8 @@ final class Broker {
         SeenProcesses seen = new SeenProcesses(transport);
         transport.listen(new PeersUp(store));
         alarms.listenTo(transport);
+        // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
+        CompletionStage<?> caughtUp = store.start();
         transport.start();
         Roster roster = settings.roster();
         linkTo(roster);
@@ -308,9 +308,10 @@ final class Broker {
             // A node with a standby is alone in its cluster, and takes over sooner without this.
             MembershipSettings members = settings.membership(identity);
             // Hazelcast looks for others for some seconds. Until then the links tell who is alive.
-            open(new SlowStart<>("membership", () -> HazelcastMembership.start(members, faults), seen::listenTo, faults));
+            open(new SlowStart<>(
+                    "membership", () -> HazelcastMembership.start(members, faults), seen::listenTo, faults));
         }
-        await(store.start());
+        await(caughtUp);
         while (!config.self().equals(store.cluster().addresses().get(config.nodeName()))) {
             List<MemberAddress> voters = roster.members().stream()
                     .filter(each -> store.voters().contains(each.name()))
@@ -426,5 +427,4 @@ final class Broker {
         abandoned.completeExceptionally(new IllegalStateException("the start was aborted"));
         opened.close();
     }
-
 }

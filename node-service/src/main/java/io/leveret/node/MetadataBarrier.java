@@ -1,6 +1,7 @@
 package io.leveret.node;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.LogPoint;
 import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class MetadataBarrier {
     static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final Supplier<List<NodeName>> others;
+    private final Supplier<LogPoint> lastApplied;
     private final SerialExecutor executor;
     private final PeerRequests requests;
     private List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
@@ -34,21 +37,23 @@ final class MetadataBarrier {
 
     /**
      * @param others returns the other nodes that serve clients
-     * @param upToDate returns a stage that completes when this node has applied everything that was agreed before the
-     *     call; any thread
+     * @param applied returns the last entry that this node has applied
+     * @param reach returns a stage that completes when this node has applied an entry; any thread
      */
     MetadataBarrier(
             Supplier<List<NodeName>> others,
-            Supplier<CompletionStage<?>> upToDate,
+            Supplier<LogPoint> applied,
+            Function<LogPoint, CompletionStage<?>> reach,
             PeerTransport transport,
             SerialExecutor executor) {
         this.others = others;
+        this.lastApplied = applied;
         this.executor = executor;
         this.requests = PeerRequests.register(
                 transport,
                 PeerServiceId.METADATA_APPLIED,
                 executor,
-                (asker, question) -> upToDate.get().thenApply(image -> ByteBuffer.allocate(0)));
+                (asker, question) -> reach.apply(LogPoint.read(question)).thenApply(reached -> ByteBuffer.allocate(0)));
     }
 
     /** Any thread. The stage never fails. */
@@ -69,7 +74,7 @@ final class MetadataBarrier {
         List<CompletableFuture<@Nullable Void>> served = waiting;
         waiting = new ArrayList<>();
         CompletableFuture<?>[] answers = others.get().stream()
-                .map(each -> requests.ask(each, ByteBuffer.allocate(0), ANSWER_NANOS_MAX)
+                .map(each -> requests.ask(each, lastApplied.get().bytes(), ANSWER_NANOS_MAX)
                         .toCompletableFuture())
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers).thenRun(() -> {

@@ -20,7 +20,7 @@ final class SystemdNotice {
 
     private SystemdNotice() {}
 
-static void ready() {
+    static void ready() {
         try {
             Process notice =
                     new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();

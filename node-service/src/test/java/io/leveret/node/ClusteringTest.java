@@ -1,7 +1,5 @@
 package io.leveret.node;
 
-import io.leveret.node.control.ControlServer;
-import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,8 +18,10 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
 import io.leveret.node.control.ControlApi;
+import io.leveret.node.control.ControlServer;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,6 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,7 +75,10 @@ class ClusteringTest {
             environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
             environment.put("LEVERET_DATA", folder.resolve(name).toString());
             process = newProcess();
-            server = new ControlServer(new InetSocketAddress(address.host(), address.controlPort()), ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()), () -> true);
+            server = new ControlServer(
+                    new InetSocketAddress(address.host(), address.controlPort()),
+                    ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()),
+                    () -> true);
             nodes.add(this);
         }
 

@@ -1,6 +1,5 @@
 package io.leveret.node;
 
-import io.leveret.node.control.ControlServer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,6 +35,7 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.ControlScope;
+import io.leveret.node.control.ControlServer;
 import io.leveret.node.control.FollowedCluster;
 import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
@@ -66,8 +66,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.apache.catalina.startup.Tomcat;
-import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 
 /** A node with real queues behind a real HTTP server. Its metadata are in memory. */
 final class ControlFixture implements AutoCloseable, NodeControl {
@@ -171,8 +169,11 @@ final class ControlFixture implements AutoCloseable, NodeControl {
         bridges.followDefinitions(new FollowedCluster(scope));
         bridges.start();
         diskDeadline.start(faults);
-        server = new ControlServer(new InetSocketAddress("127.0.0.1", 0), ControlApi.servlet(this, SECRET, clock, randomness), () -> !isStopped);
-port = server.port();
+        server = new ControlServer(
+                new InetSocketAddress("127.0.0.1", 0),
+                ControlApi.servlet(this, SECRET, clock, randomness),
+                () -> !isStopped);
+        port = server.port();
     }
 
     /** Moves no queue. */

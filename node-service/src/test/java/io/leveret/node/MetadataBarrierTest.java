@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.LogPoint;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.runtime.EventLoops;
@@ -44,7 +45,9 @@ class MetadataBarrierTest {
                     new SecureRandomness());
             barrier = new MetadataBarrier(
                     () -> List.of(other),
-                    () -> {
+                    () -> new LogPoint(0, 1, 2),
+                    point -> {
+                        assertThat(point).isEqualTo(new LogPoint(0, 1, 2));
                         CompletableFuture<String> applied = new CompletableFuture<>();
                         asked.add(applied);
                         return applied;

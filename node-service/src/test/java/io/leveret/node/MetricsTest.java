@@ -13,8 +13,6 @@ import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.prometheus.MetricsServer;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.tls.ClientTls;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

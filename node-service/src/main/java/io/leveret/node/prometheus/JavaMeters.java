@@ -1,9 +1,5 @@
 package io.leveret.node.prometheus;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -15,9 +11,13 @@ import io.micrometer.core.instrument.binder.logging.LogbackMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
-
 import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The metrics of the Java virtual machine and of the log, from Micrometer. They are set up by the first scrape, so that a
  * start does not wait for them. Collections and lines of the log are counted from then on. Any thread.
@@ -43,8 +43,17 @@ final class JavaMeters implements AutoCloseable {
         JvmHeapPressureMetrics pressure = new JvmHeapPressureMetrics();
         LogbackMetrics lines = new LogbackMetrics();
         ends = List.of(collections::close, pressure::close, lines::close, meters::close);
-        List<MeterBinder> binders = List.of(collections, pressure, lines, new ClassLoaderMetrics(), new JvmInfoMetrics(),
-                new JvmMemoryMetrics(), new JvmThreadMetrics(), new FileDescriptorMetrics(), new ProcessorMetrics(), new UptimeMetrics());
+        List<MeterBinder> binders = List.of(
+                collections,
+                pressure,
+                lines,
+                new ClassLoaderMetrics(),
+                new JvmInfoMetrics(),
+                new JvmMemoryMetrics(),
+                new JvmThreadMetrics(),
+                new FileDescriptorMetrics(),
+                new ProcessorMetrics(),
+                new UptimeMetrics());
         binders.forEach(each -> each.bindTo(meters));
         return meters;
     }

@@ -1,7 +1,6 @@
 package io.leveret.node.prometheus;
 
 import io.leveret.node.tls.TlsFiles;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ public final class MetricsServer implements AutoCloseable {
     private static final int SILENCE_MILLIS_MAX = 10_000;
 
     private final List<WebServer> servers = new ArrayList<>();
-private final JavaMeters meters = new JavaMeters();
+    private final JavaMeters meters = new JavaMeters();
 
     /**
      * Opens the ports.
@@ -39,9 +38,7 @@ private final JavaMeters meters = new JavaMeters();
      * @param running the metrics of the broker, while it runs
      * @throws IllegalStateException when a port is taken, or a certificate cannot be used
      */
-    public MetricsServer(
-            List<MetricsEndpoint> endpoints,
-            Supplier<Optional<BrokerMetrics>> running) {
+    public MetricsServer(List<MetricsEndpoint> endpoints, Supplier<Optional<BrokerMetrics>> running) {
         for (MetricsEndpoint each : endpoints) {
             MetricsServlet servlet = new MetricsServlet(each, running, meters);
             try {
@@ -101,6 +98,6 @@ private final JavaMeters meters = new JavaMeters();
             each.stop();
             each.destroy();
         }
-meters.close();
+        meters.close();
     }
 }

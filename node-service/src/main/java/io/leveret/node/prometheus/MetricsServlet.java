@@ -1,7 +1,6 @@
 package io.leveret.node.prometheus;
 
 import io.leveret.node.runtime.Interruption;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -27,8 +26,7 @@ final class MetricsServlet extends HttpServlet {
     private final Supplier<Optional<BrokerMetrics>> running;
     private final JavaMeters meters;
 
-    MetricsServlet(
-            MetricsEndpoint endpoint, Supplier<Optional<BrokerMetrics>> running, JavaMeters meters) {
+    MetricsServlet(MetricsEndpoint endpoint, Supplier<Optional<BrokerMetrics>> running, JavaMeters meters) {
         this.endpoint = endpoint;
         this.running = running;
         this.meters = meters;

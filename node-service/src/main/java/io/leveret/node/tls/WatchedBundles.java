@@ -1,9 +1,10 @@
 package io.leveret.node.tls;
 
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
+
 /** Reads the files for TLS, and again when they change. A small Spring context does that, and owns the watching thread. */
 public final class WatchedBundles implements AutoCloseable {
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();

@@ -1,6 +1,5 @@
 package io.leveret.node.cluster.membership;
 
-import java.io.Closeable;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
@@ -8,6 +7,7 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.FaultHandler;
+import java.io.Closeable;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

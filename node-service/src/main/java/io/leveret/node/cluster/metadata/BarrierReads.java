@@ -40,7 +40,12 @@ final class BarrierReads {
     private record Waiter(CompletableFuture<@Nullable Void> answer, long deadline) {}
 
     CompletableFuture<@Nullable Void> ask(long now) {
-        Waiter waiter = new Waiter(new CompletableFuture<>(), now + deadlineNanos);
+        return ask(new CompletableFuture<>(), now);
+    }
+
+    /** Completes the given answer, and returns it. */
+    CompletableFuture<@Nullable Void> ask(CompletableFuture<@Nullable Void> answer, long now) {
+        Waiter waiter = new Waiter(answer, now + deadlineNanos);
         asked.add(waiter);
         if (isClosed) {
             refuseAsked();

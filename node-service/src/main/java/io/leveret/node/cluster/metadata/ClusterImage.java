@@ -144,7 +144,7 @@ public final class ClusterImage {
         return isFormed;
     }
 
-    /** The index of the newest log entry in this image. */
+    /** The index of the newest command in this image. It rises with each command, and is at least that of its log entry. */
     public long index() {
         return index;
     }

@@ -12,7 +12,7 @@ import java.util.UUID;
  * @param isLive no failure or stop was recorded since the last NodeUp
  * @param isDraining no leader is placed or moved here
  * @param isWitness the node votes and holds no queues
- * @param upSince the Raft index of the NodeUp that recorded this boot
+ * @param upSince the index of the NodeUp that recorded this boot
  */
 public record ClusterNode(
         NodeName name,

@@ -47,6 +47,10 @@ import java.util.function.Function;
  */
 final class CommandCodec {
     private static final int VERSION = 1;
+
+    /** In place of the version: an entry with several proposals. */
+    private static final int GROUP = 2;
+
     private static final int FIRST_CAPACITY_MAX = 1024;
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
@@ -78,6 +82,33 @@ final class CommandCodec {
         out.putVar(op.floor());
         write(out, proposal.command());
         return out.sealed();
+    }
+
+    /** One entry for proposals that {@link #encode} has written. */
+    static byte[] group(List<byte[]> proposals) {
+        if (proposals.size() == 1) {
+            return proposals.get(0);
+        }
+        RecordWriter out = new RecordWriter();
+        out.putByte(GROUP);
+        out.putVar(proposals.size());
+        proposals.forEach(out::putBytes);
+        return out.sealed();
+    }
+
+    /** The proposals of an entry that is not empty. @throws CodecException when it is not of {@link #group} */
+    static List<Proposal> ungroup(byte[] entry) {
+        if (entry[0] != GROUP) {
+            return List.of(decode(entry));
+        }
+        RecordReader in = RecordReader.ofSealed(entry);
+        in.getByte();
+        List<Proposal> proposals = new ArrayList<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            proposals.add(decode(in.getBytes()));
+        }
+        in.expectEnd();
+        return proposals;
     }
 
     /** @throws CodecException when the bytes are not a log entry of this version */

@@ -21,6 +21,10 @@ final class EarlyElection {
         endedAt = now;
     }
 
+    boolean isPending() {
+        return ended != null;
+    }
+
     /** @param leader the Raft leader as this node knows it; null: there is an election already */
     boolean isDue(long now, NodeName self, @Nullable NodeName leader, Set<NodeName> voters) {
         NodeName last = ended;

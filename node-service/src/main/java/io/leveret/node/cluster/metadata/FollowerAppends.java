@@ -1,6 +1,5 @@
 package io.leveret.node.cluster.metadata;
 
-import java.lang.reflect.Field;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,16 +30,7 @@ final class FollowerAppends {
     /** The last append of this follower. */
     @SuppressWarnings("unchecked") // the field has this type
     static AtomicReference<CompletableFuture<Void>> last(RaftServer.Division division) {
-        return (AtomicReference<CompletableFuture<Void>>) value(value(division, "appendLogTermIndices"), "future");
-    }
-
-    private static Object value(Object of, String name) {
-        try {
-            Field field = of.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(of);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis has no field " + name + ": is the fault mended?", e);
-        }
+        return (AtomicReference<CompletableFuture<Void>>)
+                RatisInternals.value(RatisInternals.value(division, "appendLogTermIndices"), "future");
     }
 }

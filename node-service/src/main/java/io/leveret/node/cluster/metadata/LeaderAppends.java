@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.metadata;
 
-import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.leader.LogAppenderBase;
 
 /**
  * Notices a fault of Ratis 3.2.2. The Raft leader has a thread for each follower, which sends it the log. The thread can fail
@@ -22,21 +22,30 @@ final class LeaderAppends {
                 && division.getInfo().isLeaderReady();
     }
 
+    /**
+     * Repairs another fault. When a connection breaks between an entry and its answer, the leader learns only with the next
+     * entry that the follower has it. But a new leader takes no entry before its first one is committed, so it would wait for ever.
+     */
+    static void repeatFirstEntry(RaftServer.Division division) {
+        if (!division.getInfo().isLeader() || division.getInfo().isLeaderReady()) {
+            return;
+        }
+        long last = division.getRaftLog().getNextIndex() - 1;
+        appenders(division)
+                .filter(each -> each instanceof LogAppenderBase sending && !sending.hasPendingDataRequests())
+                .filter(each -> each.getFollower().getMatchIndex() < last
+                        && division.getRaftLog().getLastCommittedIndex() < last)
+                .forEach(each -> {
+                    each.getFollower().computeNextIndex(next -> Math.min(next, last));
+                    each.notifyLogAppender();
+                });
+    }
+
     /** What sends the log to each follower; empty if this node does not lead. */
     @SuppressWarnings("unchecked") // the methods have these types
     static Stream<LogAppender> appenders(RaftServer.Division division) {
-        Optional<Object> leader = (Optional<Object>) call(call(division, "getRole"), "getLeaderState");
-        return leader.stream().flatMap(each -> (Stream<LogAppender>) call(each, "getLogAppenders"));
-    }
-
-    private static Object call(Object of, String name) {
-        try {
-            Method method = of.getClass().getDeclaredMethod(name);
-            method.setAccessible(true);
-            return method.invoke(of);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "this version of Ratis has no method " + name + ": is the fault mended?", e);
-        }
+        Optional<Object> leader =
+                (Optional<Object>) RatisInternals.call(RatisInternals.call(division, "getRole"), "getLeaderState");
+        return leader.stream().flatMap(each -> (Stream<LogAppender>) RatisInternals.call(each, "getLogAppenders"));
     }
 }

@@ -2,7 +2,6 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.message.CodecException;
-import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FaultHandler;
@@ -11,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -21,6 +22,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -29,6 +31,7 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the image and applies the log to it. Ratis calls all methods that change the image on one thread of its own, in
@@ -38,9 +41,13 @@ import org.apache.ratis.util.MD5FileUtil;
 final class MetadataStateMachine extends BaseStateMachine {
     /** Hears of changes of the image, on the applying thread. */
     interface Applier {
-        void applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
+        /** @return answers the proposer; it runs when the whole entry is applied */
+        Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
 
-        void reloaded(ClusterImage image);
+        /** All commands of this entry are applied. */
+        void reached(LogPoint entry);
+
+        void reloaded(LogPoint at, ClusterImage image);
 
         /** Ratis ended this node's membership in the group without a request. */
         void closedByItself();
@@ -50,6 +57,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final Applier applier;
     private final FaultHandler faults;
     private volatile ClusterImage image = ClusterImage.EMPTY;
+    private volatile boolean hasSnapshot;
 
     MetadataStateMachine(Applier applier, FaultHandler faults) {
         this.applier = applier;
@@ -102,6 +110,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             refuseUnreadableSnapshots(folder);
             return;
         }
+        hasSnapshot = true;
         Path path = snapshot.getFile().getPath();
         try {
             image = ImageBytes.decode(Files.readAllBytes(path));
@@ -114,7 +123,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             remember(path, snapshot.getTermIndex());
         }
         setLastAppliedTermIndex(snapshot.getTermIndex());
-        applier.reloaded(image);
+        applier.reloaded(point(snapshot.getTermIndex()), image);
     }
 
     /**
@@ -168,6 +177,13 @@ final class MetadataStateMachine extends BaseStateMachine {
     private void remember(Path path, TermIndex at) {
         MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(path.toFile());
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(path, digest), at));
+        hasSnapshot = true;
+    }
+
+    /** Ratis asks with each entry, and would list the folder each time until there is a snapshot. */
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return hasSnapshot ? super.getLatestSnapshot() : null;
     }
 
     @Override
@@ -179,20 +195,30 @@ final class MetadataStateMachine extends BaseStateMachine {
             updateLastAppliedTermIndex(at);
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
-        Proposal proposal;
+        List<Proposal> proposals;
         try {
-            proposal = CommandCodec.decode(data.toByteArray());
+            proposals = CommandCodec.ungroup(data.toByteArray());
         } catch (CodecException e) {
             faults.fatal("metadata log entry " + at + " cannot be read", e);
             throw e;
         }
-        ClusterImage.Applied applied = image.apply(at.getIndex(), proposal.op(), proposal.command());
-        image = applied.image();
+        List<Runnable> answers = new ArrayList<>();
+        for (Proposal each : proposals) {
+            // Each command needs an index of its own, because that names the queue or replica which it makes.
+            ClusterImage.Applied applied =
+                    image.apply(Math.max(at.getIndex(), image.index() + 1), each.op(), each.command());
+            image = applied.image();
+            answers.add(applier.applied(each.op(), applied.outcome(), applied.delta(), applied.image()));
+        }
         updateLastAppliedTermIndex(at);
-        applier.applied(proposal.op(), applied.outcome(), applied.delta(), applied.image());
-        RecordWriter out = new RecordWriter();
-        ImageBytes.writeOutcome(out, applied.outcome());
-        return CompletableFuture.completedFuture(Message.valueOf(ByteString.copyFrom(out.toByteArray())));
+        applier.reached(point(at));
+        answers.forEach(Runnable::run);
+        return CompletableFuture.completedFuture(
+                Message.valueOf(ByteString.copyFrom(point(at).bytes())));
+    }
+
+    private LogPoint point(TermIndex at) {
+        return new LogPoint(image.generation(), at.getTerm(), at.getIndex());
     }
 
     /** A barrier. When Ratis calls this, the node has applied everything that was agreed before the question. */

@@ -4,6 +4,7 @@ import java.security.MessageDigest;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -16,12 +17,20 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * group is made from the secret. Two calls need no such id: one lists the groups, and one adds a group. This refuses them.
  *
  * @param password the group that a caller must name to get the list
+ * @param answering runs with each answer of this node, which may tell that an entry is on its disk
  */
-record RaftGuard(RaftGroupId password) implements ServerInterceptor {
+record RaftGuard(RaftGroupId password, Runnable answering) implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+        ServerCall<Q, A> watched = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendMessage(A message) {
+                answering.run();
+                super.sendMessage(message);
+            }
+        };
+        return new SimpleForwardingServerCallListener<>(next.startCall(watched, headers)) {
             private boolean isRefused;
 
             @Override

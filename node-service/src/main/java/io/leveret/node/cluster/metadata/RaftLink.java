@@ -92,8 +92,16 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     /** Threads for calls that block until they are answered. */
     private final WorkerPool waiting = new WorkerPool("metadata-calls", CALLS_MAX, CALLS_MAX);
 
-    /** @param isMember null when there is no data yet; else whether the data was begun with the list of voters */
-    RaftLink(MetadataSettings settings, int generation, StateMachine.Registry machines, @Nullable Boolean isMember)
+    /**
+     * @param isMember null when there is no data yet; else whether the data was begun with the list of voters
+     * @param answering see {@link RaftGuard}
+     */
+    RaftLink(
+            MetadataSettings settings,
+            int generation,
+            StateMachine.Registry machines,
+            @Nullable Boolean isMember,
+            Runnable answering)
             throws IOException {
         RaftProperties properties = RaftTuning.of(settings);
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
@@ -101,7 +109,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         groupId = groupId(clusterName, generation);
         self = RaftPeerId.valueOf(settings.node().value());
         voters = settings.voters().stream().map(RaftLink::peer).toList();
-        Parameters parameters = parameters(settings);
+        Parameters parameters = parameters(settings, answering);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
                 .setProperties(properties)
@@ -116,9 +124,9 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         rpc.addRaftPeers(voters);
     }
 
-    private static Parameters parameters(MetadataSettings settings) {
+    private static Parameters parameters(MetadataSettings settings, Runnable answering) {
         Parameters parameters = new Parameters();
-        RaftGuard guard = new RaftGuard(groupId(settings.clusterName(), 0));
+        RaftGuard guard = new RaftGuard(groupId(settings.clusterName(), 0), answering);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
         MetadataSettings.Tls tls = settings.tls();
         if (tls != null) {
@@ -187,6 +195,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
             return;
         }
         FollowerAppends.mend(division);
+        LeaderAppends.repeatFirstEntry(division);
         if (LeaderAppends.haveEnded(division) && stepDown(nowNanos)) {
             LOG.warn(
                     "this node no longer sends the metadata log to all others, so another one becomes the Raft leader");

@@ -7,6 +7,8 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterImage.ClientResults;
 import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,9 @@ final class RaftProposer {
     /** Maximum number of waiting proposals, enough for a whole definitions file. Further ones fail at once. */
     static final int WAITING_MAX = 100_000;
 
+    /** An entry of this size takes no further proposal. */
+    private static final int GROUP_BYTES = 32 << 10;
+
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
     /** Time after which a request without an answer is sent again. */
     private static final long ATTEMPT_NANOS = Duration.ofSeconds(4).toNanos();
@@ -48,7 +54,7 @@ final class RaftProposer {
     private final NodeIdentity identity;
     private final RaftCalls raft;
     private final long deadlineNanos;
-    private final Runnable catchUp;
+    private final BiConsumer<ClusterCommand, LogPoint> catchUp;
     private final Queue<Pending> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final ConcurrentSkipListMap<Long, Pending> underWay = new ConcurrentSkipListMap<>();
@@ -56,7 +62,12 @@ final class RaftProposer {
     private volatile boolean isClosed;
 
     /** @param catchUp makes this node learn of commits at once, not with the next heartbeat of the Raft leader */
-    RaftProposer(NodeName node, NodeIdentity identity, RaftCalls raft, Duration deadline, Runnable catchUp) {
+    RaftProposer(
+            NodeName node,
+            NodeIdentity identity,
+            RaftCalls raft,
+            Duration deadline,
+            BiConsumer<ClusterCommand, LogPoint> catchUp) {
         this.node = node;
         this.identity = identity;
         this.raft = raft;
@@ -70,7 +81,7 @@ final class RaftProposer {
         final String author;
         final CompletableFuture<Outcome> answer = new CompletableFuture<>();
         final long deadline;
-        byte @Nullable [] bytes;
+        byte[] bytes = {};
         /** Written by the thread that receives the reply of an attempt. */
         volatile long nextAttempt;
 
@@ -115,15 +126,17 @@ final class RaftProposer {
             OpId op = new OpId(node, identity.storeId(), identity.boot(), number, floor);
             begin(next, op);
         }
+        List<Pending> due = new ArrayList<>();
         underWay.forEach((number, pending) -> {
             if (pending.deadline - now <= 0) {
                 underWay.remove(number);
                 pending.answer.completeExceptionally(new DefinitionsUnavailableException(
                         "the cluster did not agree in time; the change may still take effect"));
             } else if (pending.nextAttempt - now <= 0) {
-                attempt(pending, now);
+                due.add(pending);
             }
         });
+        attemptInGroups(due, now);
         return underWay.isEmpty() && waiting.isEmpty() ? null : RETRY_NANOS;
     }
 
@@ -139,23 +152,37 @@ final class RaftProposer {
         underWay.put(op.number(), pending);
     }
 
-    private void attempt(Pending pending, long now) {
-        RaftPeerId leader = raft.leader();
-        byte[] bytes = pending.bytes;
-        if (leader == null || bytes == null) {
-            pending.nextAttempt = now + RETRY_NANOS;
-            return;
+    /** Proposals that wait together share an entry, which costs much more than a command in it. */
+    private void attemptInGroups(List<Pending> due, long now) {
+        int from = 0;
+        int bytes = 0;
+        for (int i = 0; i < due.size(); i++) {
+            bytes += due.get(i).bytes.length;
+            if (bytes >= GROUP_BYTES || i == due.size() - 1) {
+                attempt(due.subList(from, i + 1), now);
+                from = i + 1;
+                bytes = 0;
+            }
         }
-        pending.nextAttempt = now + ATTEMPT_NANOS;
-        raft.write(bytes, leader).whenComplete((reply, failure) -> answered(pending, reply, now));
+    }
+
+    private void attempt(List<Pending> group, long now) {
+        RaftPeerId leader = raft.leader();
+        group.forEach(each -> each.nextAttempt = now + (leader == null ? RETRY_NANOS : ATTEMPT_NANOS));
+        if (leader != null) {
+            raft.write(CommandCodec.group(group.stream().map(each -> each.bytes).toList()), leader)
+                    .whenComplete((reply, failure) -> group.forEach(each -> answered(each, reply, now)));
+        }
     }
 
     private void answered(Pending pending, @Nullable RaftClientReply reply, long sentAt) {
         boolean isAgreed = reply != null && reply.isSuccess();
         // A successful reply needs no action, because the answer comes from this node's own log.
         pending.nextAttempt = isAgreed ? pending.deadline : sentAt + RETRY_NANOS;
-        if (isAgreed && !pending.answer.isDone() && !raft.isLeader()) {
-            catchUp.run();
+        if (reply != null && isAgreed && !pending.answer.isDone() && !raft.isLeader()) {
+            catchUp.accept(
+                    pending.command,
+                    LogPoint.read(reply.getMessage().getContent().asReadOnlyByteBuffer()));
         }
     }
 

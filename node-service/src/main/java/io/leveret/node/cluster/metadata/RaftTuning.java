@@ -26,6 +26,7 @@ final class RaftTuning {
     private static final int ENTRIES_KEPT = 5_000;
     private static final long CLOSE_HOURS = 24;
     private static final long REQUEST_SECONDS = 3;
+    private static final long ALONE_MILLIS = 100;
 
     private RaftTuning() {}
 
@@ -57,11 +58,18 @@ final class RaftTuning {
         TimeDuration max = millis(settings.electionMax().toMillis());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
-                properties, millis(settings.electionMin().toMillis() / 2));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, min);
+        // A node that is alone has no leader to wait for.
+        long first = settings.voters().size() == 1
+                ? ALONE_MILLIS
+                : settings.electionMin().toMillis();
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(first / 2));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(first));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_SECONDS));
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_SECONDS));
+        // By default the leader waits a millisecond between two entries, and 5 s before it calls a follower that was
+        // away.
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 250ms,1000000000");
         // This allows a cluster of two to replace a node that lost its disk.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
     }

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * stops, because it would continue with old metadata.
  */
 public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
-    private static final long IDLE_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long BUSY_NANOS = Duration.ofMillis(100).toNanos();
 
+    private static final long CALM_NANOS = Duration.ofMillis(500).toNanos();
     private static final long FORMING_NANOS = Duration.ofMillis(250).toNanos();
 
     private final MetadataSettings settings;
@@ -54,6 +55,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
     private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
+    private final KnownCommits commits = new KnownCommits(this::wake);
     private final RaftLink raft;
     private final GroupFormation formation;
     private final RaftProposer proposer;
@@ -61,6 +63,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final MajorityWatch majority;
     private volatile @Nullable Worker worker;
     private @Nullable CompletableFuture<@Nullable Void> catchingUp;
+    private final RaftUpkeep upkeep;
     private final VoterRemoval removal;
     private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
     private final Queue<NodeName> ended = new ConcurrentLinkedQueue<>();
@@ -88,6 +91,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.identity = identity;
         this.placing = new ChangeProposals(this, choice, this::propose);
         this.clock = clock;
+
         this.faults = faults;
         this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
         Files.createDirectories(settings.folder());
@@ -96,8 +100,13 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         MetadataFolder.checkOwner(settings, generation);
         DamagedMetadata.setAside(settings, generation, identity.boot());
         Boolean begun = GroupFormation.begun(settings, generation);
-        this.raft =
-                new RaftLink(settings, generation, group -> new MetadataStateMachine(new Applying(), faults), begun);
+        this.raft = new RaftLink(
+                settings,
+                generation,
+                group -> new MetadataStateMachine(new Applying(), faults),
+                begun,
+                commits::written);
+        this.upkeep = new RaftUpkeep(raft, settings.snapshotEntries(), clock.nanoTime());
         this.formation = new GroupFormation(settings, generation, raft, begun);
         this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
         this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
@@ -144,18 +153,19 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             return FORMING_NANOS;
         }
         long now = clock.nanoTime();
-        raft.mendAppends(now);
+        upkeep.step(image, now);
         removal.step(raft, formation, image, now);
         for (NodeName each = ended.poll(); each != null; each = ended.poll()) {
             election.ended(each, now);
         }
-        if (election.isDue(now, settings.node(), raftLeader(), voters())) {
+        if (election.isPending() && election.isDue(now, settings.node(), raftLeader(), voters())) {
             raft.standForElection();
         }
         watchMajority(now);
-        Long proposing = proposer.step(now);
-        Long reading = reads.step(now);
-        return proposing == null && reading == null ? IDLE_NANOS : Math.min(orIdle(proposing), orIdle(reading));
+        boolean isCalm = majority.hasMajority() && raft.leader() != null && !election.isPending();
+        long wait = sooner(isCalm ? CALM_NANOS : BUSY_NANOS, proposer.step(now));
+        wait = sooner(wait, commits.step(raft.division(), formation.generation(), reads, now));
+        return sooner(wait, reads.step(now));
     }
 
     /** The way out of the Raft group. */
@@ -163,8 +173,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return removal;
     }
 
-    private static long orIdle(@Nullable Long nanos) {
-        return nanos == null ? IDLE_NANOS : nanos;
+    private static long sooner(long nanos, @Nullable Long other) {
+        return other == null ? nanos : Math.min(nanos, other);
     }
 
     /**
@@ -269,7 +279,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      */
     private final class Applying implements MetadataStateMachine.Applier {
         @Override
-        public void applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
+        public Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
             DefinitionsImage before = image.definitions();
             image = next;
             if (!delta.equals(ClusterDelta.NONE)) {
@@ -279,14 +289,21 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             if (author != null) {
                 ownChanges.accept(new AuthoredChange(author, delta.definitions(), before, next.definitions()));
             }
-            proposer.applied(op, outcome);
+
             delta.nodes().stream().filter(each -> next.node(each) == null).forEach(removal::forgotten);
+            return () -> proposer.applied(op, outcome);
         }
 
         @Override
-        public void reloaded(ClusterImage next) {
+        public void reached(LogPoint entry) {
+            commits.applied(entry);
+        }
+
+        @Override
+        public void reloaded(LogPoint at, ClusterImage next) {
             image = next;
             listeners.forEach(each -> each.changed(ClusterDelta.RELOAD, next));
+            commits.applied(at);
             // The first image is loaded while this store is constructed.
             if (worker != null) {
                 proposer.reloaded(next);
@@ -313,10 +330,23 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return image.definitions();
     }
 
-    /** A follower learns of a commit with the next message of the leader. A barrier causes such a message. */
-    private void catchUp() {
-        reads.ask(clock.nanoTime());
-        wake();
+    /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #answerWhen}. */
+    private void catchUp(ClusterCommand command, LogPoint point) {
+        if (command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare) {
+            reach(point);
+        } else {
+            clusterUpToDate();
+        }
+    }
+
+    /** The last entry that this node has applied. Any thread. */
+    public LogPoint applied() {
+        return commits.applied();
+    }
+
+    /** Completes when this node has applied an entry that another node has applied; fails without a majority. Any thread. */
+    public CompletionStage<?> reach(LogPoint point) {
+        return commits.reach(point, clock.nanoTime());
     }
 
     @Override

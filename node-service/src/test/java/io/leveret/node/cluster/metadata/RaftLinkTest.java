@@ -15,9 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +57,51 @@ class RaftLinkTest {
         }
     }
 
+    /** See {@link LeaderAppends#repeatFirstEntry}. */
+    @Test
+    @Timeout(120)
+    void aNewLeaderGetsReadyAlthoughTheAnswerToItsFirstEntryIsLost() throws Exception {
+        List<Integer> ports = FreePorts.choose(2);
+        List<Voter> voters = List.of(
+                new Voter(new NodeName("a"), "127.0.0.1", ports.get(0)),
+                new Voter(new NodeName("b"), "127.0.0.1", ports.get(1)));
+        List<RaftLink> links = new CopyOnWriteArrayList<>();
+        AtomicBoolean isLost = new AtomicBoolean();
+        try {
+            for (Voter each : voters) {
+                int own = links.size();
+                MetadataSettings settings = MetadataSettings.of(
+                        each.node(),
+                        voters,
+                        "127.0.0.1",
+                        folder.resolve(each.node().value()),
+                        "test",
+                        Duration.ofSeconds(1));
+                links.add(new RaftLink(settings, 0, group -> new BaseStateMachine(), true, () -> {
+                    if (links.get(own).division().getRaftLog().getFlushIndex() >= 0
+                            && isLost.compareAndSet(false, true)) {
+                        RaftLink leader = links.get(1 - own);
+                        leader.reconnect(links.get(own).self());
+                        await().until(() -> LeaderAppends.appenders(leader.division())
+                                .noneMatch(sending -> ((LogAppenderBase) sending).hasPendingDataRequests()));
+                    }
+                }));
+            }
+            for (RaftLink each : links) {
+                each.start();
+            }
+            await().until(() -> {
+                links.forEach(each -> each.mendAppends(0));
+                return links.stream().anyMatch(each -> each.division().getInfo().isLeaderReady());
+            });
+            assertThat(isLost).isTrue();
+        } finally {
+            for (RaftLink each : links) {
+                each.close();
+            }
+        }
+    }
+
     private RaftLink link(int own, int other) throws IOException {
         MetadataSettings settings = MetadataSettings.of(
                 new NodeName("a"),
@@ -64,6 +112,6 @@ class RaftLinkTest {
                 folder,
                 "test",
                 Duration.ofSeconds(1));
-        return new RaftLink(settings, 0, group -> new BaseStateMachine(), null);
+        return new RaftLink(settings, 0, group -> new BaseStateMachine(), null, () -> {});
     }
 }

@@ -54,7 +54,7 @@ class RaftProposerTest {
         NodeName node = new NodeName("rabbit1@localhost");
         QuickRaft raft = new QuickRaft();
         NodeIdentity identity = NodeIdentity.raise(home, new SecureRandomness(), new SystemClock());
-        RaftProposer proposer = new RaftProposer(node, identity, raft, Duration.ofMinutes(1), () -> {});
+        RaftProposer proposer = new RaftProposer(node, identity, raft, Duration.ofMinutes(1), (command, point) -> {});
         ExecutorService log = Executors.newSingleThreadExecutor();
         try {
             Future<?> applying = log.submit(() -> {
