@@ -68,12 +68,13 @@ final class Mirroring implements ReplicaOutput {
 
     /**
      * Answers the leader. A persistent message is confirmed only after the fsync, so one answer at that time also tells
-     * that it was received. A transient message has no fsync to wait for.
+     * that it was received. A transient message has no fsync to wait for. A slow disk must not let the
+     * mirrors of many queues fill the window of the link.
      */
     void endOfBatch() {
         if (!isAllJournalled
                 || unansweredBytes > UNANSWERED_BYTES_MAX
-                || !replica.disk().isWaiting()
+                || !replica.disk().isSoonDurable()
                 || replica.disk().durableRecords() != answeredRecords) {
             isAllJournalled = true;
             unansweredBytes = 0;

@@ -43,6 +43,7 @@ final class ReplicaDisk implements BodyReader {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisk.class);
     private static final byte[] NONE = new byte[0];
     private static final int START = 4;
+    private static final long SOON_BYTES = 2 << 20;
 
     private final Journal journal;
     private final ReplicaLoop loop;
@@ -202,9 +203,10 @@ final class ReplicaDisk implements BodyReader {
         return isWaiting;
     }
 
-    /** Whether records wait for an fsync. */
-    boolean isWaiting() {
-        return isWaiting;
+    /** Whether records wait for an fsync, and the journal has little else to write before them. */
+    boolean isSoonDurable() {
+        return isWaiting
+                && positions[(int) ((appended - 1) & (positions.length - 1))] - journal.durablePosition() < SOON_BYTES;
     }
 
     long durableRecords() {
