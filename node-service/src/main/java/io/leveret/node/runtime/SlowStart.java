@@ -2,7 +2,9 @@ package io.leveret.node.runtime;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the part
  */
 public final class SlowStart<T extends Closeable> implements Closeable {
+    private static final long CLOSE_SECONDS_MAX = 10;
+
     private final CompletableFuture<@Nullable T> part = new CompletableFuture<>();
 
     /**
@@ -36,12 +40,22 @@ public final class SlowStart<T extends Closeable> implements Closeable {
                 });
     }
 
-    /** Waits for the end of the start, and closes the part. */
+    /** Closes the part when its start has ended. Waits some seconds for that at most, because a start may wait for other nodes. */
     @Override
-    public void close() throws IOException {
-        T running = part.join();
-        if (running != null) {
-            running.close();
+    public void close() {
+        part.thenAccept(SlowStart::closePart)
+                .thenApply(closed -> true)
+                .completeOnTimeout(false, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private static void closePart(@Nullable Closeable running) {
+        try {
+            if (running != null) {
+                running.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
