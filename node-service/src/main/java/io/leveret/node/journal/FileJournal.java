@@ -213,7 +213,7 @@ public final class FileJournal implements Journal {
 
     /**
      * Records that came during an fsync show that clients do not all wait for it. The next group then gathers for as long as
-     * the last one took, which halves the fsyncs. A lone publisher that waits for each confirm is not delayed.
+     * the last one took, which saves fsyncs. A lone publisher that waits for each confirm is not delayed.
      */
     private long gather(long groupNanos) {
         return isCommitWanted && !buffer.isPieceFull() ? Math.min(groupNanos, GATHER_NANOS_MAX) : 0;
