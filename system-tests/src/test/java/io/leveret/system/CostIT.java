@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A short benchmark: what a message costs three nodes, in units of {@link ReferenceWork}. It writes {@code target/cost.md}, which
+ * A short benchmark: what a message costs three nodes, in units of {@link ReferenceWork}. It writes {@code target/cost.txt}, which
  * compares that with {@code cost.properties}. It fails for a message that does not arrive, and never for a time.
  */
 class CostIT {
@@ -59,7 +59,7 @@ class CostIT {
                         cost / before >= NOTED_FROM ? "**SLOWER: see BENCHMARKS.md** " : ""));
             }
         }
-        Files.writeString(BrokerCluster.HOME.resolve("system-tests/target/cost.md"), report);
+        Files.writeString(BrokerCluster.HOME.resolve("system-tests/target/cost.txt"), report);
     }
 
     /** Messages and reference work take turns, because the speed of a shared machine changes within seconds. */
