@@ -85,10 +85,13 @@ final class ControlClient {
     static String path(String... segments) {
         StringBuilder path = new StringBuilder();
         for (String segment : segments) {
-            path.append('/')
-                    .append(URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20"));
+            path.append('/').append(encoded(segment));
         }
         return path.toString();
+    }
+
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Returns the body of a successful answer. Any other answer makes the command fail. */

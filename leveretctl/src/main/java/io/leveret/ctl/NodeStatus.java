@@ -32,7 +32,7 @@ final class NodeStatus {
         call.print("OS PID: " + node.path("os_pid").asString(""));
         call.print("OS: Linux");
         call.print("Uptime (seconds): " + node.path("uptime").asLong(0) / 1000);
-        call.print("Is under maintenance?: false");
+        call.print("Is under maintenance?: " + UpgradeVerbs.isDrained(call));
         call.print("RabbitMQ version: " + overview.path("rabbitmq_version").asString(""));
         call.print("Leveret version: " + node.path("version").asString(""));
         call.print("Node name: " + call.node());
@@ -86,7 +86,7 @@ final class NodeStatus {
         json.set("disk_free", node.path("disk_free"));
         json.set("disk_free_limit", node.path("disk_free_limit"));
         json.put("erlang_version", overview.path("erlang_full_version").asString(""));
-        json.put("is_under_maintenance", false);
+        json.put("is_under_maintenance", UpgradeVerbs.isDrained(call));
         var listeners = Texts.NODES.arrayNode();
         overview.path("listeners").values().stream()
                 .filter(listener -> listener.path("node").asString("").equals(call.node()))

@@ -3,6 +3,8 @@ package io.leveret.ctl;
 import io.leveret.ctl.ControlClient.Answer;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -45,8 +47,8 @@ final class QueueVerbs {
                         "rebalance",
                         "Replication",
                         "Spreads the leaders of queues evenly over the nodes",
-                        "",
-                        List.of(),
+                        "[all] [--by <number | load>] [--vhost-pattern <pattern>] [--queue-pattern <pattern>]",
+                        List.of("--by=", "--vhost-pattern=", "--queue-pattern="),
                         0,
                         1,
                         QueueVerbs::rebalance));
@@ -136,7 +138,12 @@ final class QueueVerbs {
     private static void rebalance(Call call) {
         call.client().get("/node");
         call.say("Rebalancing the leaders of queues ...");
-        ControlClient.accepted(call.client().ask("POST", "/rebalance/queues", null));
+        String query = Stream.of("by", "vhost-pattern", "queue-pattern")
+                .filter(call::has)
+                .map(name -> name + "=" + ControlClient.encoded(call.options().getOrDefault(name, "")))
+                .collect(Collectors.joining("&"));
+        ControlClient.accepted(
+                call.client().ask("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
     }
 
     private static void delete(Call call) {

@@ -13,8 +13,7 @@ final class UnsupportedVerbs {
     private static final String LOG = "A node writes its log to standard output. Read it where that goes, such as"
             + " 'docker logs', journalctl, or .leveret/NODE/node.log";
     private static final String LISTENERS =
-            "A node cannot refuse clients while it runs. 'stop_app' stops its broker and"
-                    + " hands its queues to mirrors, and 'start_app' starts it again";
+            "'drain' refuses new clients, closes the connections of the others and hands the queues to mirrors. 'revive' ends that";
     private static final String SECRETS =
             "Leveret does not encrypt single settings. Put the secret into a file, and its"
                     + " path into LEVERET_SECRET_FILE";
@@ -36,7 +35,7 @@ final class UnsupportedVerbs {
         add(verbs, LOG, "log_tail", "log_tail_stream");
         add(verbs, "This command does not rotate logs anymore [deprecated]", "rotate_logs");
         add(verbs, "The log level of a node cannot change while it runs", "set_log_level");
-        add(verbs, LISTENERS, "suspend_listeners", "resume_listeners", "drain", "revive");
+        add(verbs, LISTENERS, "suspend_listeners", "resume_listeners");
         add(verbs, SECRETS, "encode", "decode", "list_ciphers", "list_hashes");
         add(
                 verbs,

@@ -1,16 +1,30 @@
 package io.leveret.ctl;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The commands of rabbitmq-upgrade, for scripts that restart one node after the other. */
 final class UpgradeVerbs {
     private static final String GROUP = "Upgrade";
     private static final int AWAIT_SECONDS = 120;
+    private static final String MAINTENANCE = "/node/maintenance";
 
     private UpgradeVerbs() {}
 
     static List<Verb> all() {
         return List.of(
+                Verb.plain(
+                        "drain",
+                        GROUP,
+                        "Puts the node in maintenance mode: moves its leaders, shovels and clients away",
+                        UpgradeVerbs::drain),
+                Verb.plain(
+                        "revive",
+                        GROUP,
+                        "Ends the maintenance mode, and brings the leaders back",
+                        UpgradeVerbs::revive),
                 Verb.plain(
                         "await_online_quorum_plus_one",
                         GROUP,
@@ -59,6 +73,55 @@ final class UpgradeVerbs {
         if (call.isJson()) {
             call.print("{\"result\":\"ok\"}");
         }
+    }
+
+    /** Whether the node is in maintenance mode. */
+    static boolean isDrained(Call call) {
+        return call.client()
+                .ask("GET", MAINTENANCE, null)
+                .body()
+                .path("draining")
+                .asBoolean(false);
+    }
+
+    private static void drain(Call call) {
+        call.say("Will put node " + call.node()
+                + " into maintenance mode. The node will no longer serve any client traffic!");
+        setMaintenance(call, "PUT");
+        int seconds = Await.seconds(call, AWAIT_SECONDS);
+        Await.until(seconds, () -> left(call.client().get(MAINTENANCE)).isEmpty());
+        JsonNode progress = call.client().get(MAINTENANCE);
+        if (!left(progress).isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.TIMED_OUT,
+                    "After " + seconds + " seconds the node still has " + left(progress)
+                            + ". It goes on draining: run 'drain' again to wait longer, or 'revive'.");
+        }
+        progress.path("staying")
+                .forEach(queue ->
+                        call.say("Queue " + queue.asString("") + " stays: no node in service has a mirror in sync."));
+    }
+
+    private static String left(JsonNode progress) {
+        return Stream.of("connections", "leaders", "shovels")
+                .filter(kind -> progress.path(kind).asLong(0) > 0)
+                .map(kind -> progress.path(kind) + " " + kind)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static void revive(Call call) {
+        call.say("Will put node " + call.node() + " back into regular operating mode.");
+        setMaintenance(call, "DELETE");
+    }
+
+    private static void setMaintenance(Call call, String method) {
+        ControlClient.Answer answer = call.client().ask(method, MAINTENANCE, null);
+        if (answer.isMissing()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "The version of this node has no maintenance mode. Stop it: that hands its queues over, too.");
+        }
+        ControlClient.accepted(answer);
     }
 
     private static void rebalance(Call call) {

@@ -37,6 +37,7 @@ final class Verbs {
                     VhostVerbs.all(),
                     NodeVerbs.settings(),
                     DefinitionVerbs.all(),
+                    BackupVerbs.all(),
                     NodeVerbs.features(),
                     ConnectionVerbs.all(),
                     QueueVerbs.queues(),

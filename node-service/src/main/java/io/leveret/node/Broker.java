@@ -288,6 +288,7 @@ final class Broker {
         if (definitions != null) {
             definitions.load(control);
         }
+        await(new Maintenance(store, connections(), planner, loops.next()).start());
         amqp.start();
         bridges.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
@@ -402,6 +403,7 @@ final class Broker {
         connections().refuseForGood(STOPPING);
         // A client that does not answer must not delay the handover of leaders.
         waitFor(connections().closeAll(STOPPING), CLIENTS_GONE_WITHIN, "some clients did not disconnect");
+        new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSync());
         waitFor(replicas.endDeliveries(), CLIENTS_GONE_WITHIN, "some queues did not end their deliveries");
         if (store.hasMajority()) {
             waitFor(

@@ -13,6 +13,7 @@ import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.LedQueues;
@@ -196,6 +197,11 @@ final class BrokerControl {
         @Override
         public CompletionStage<MessageTrace> traceNext(QueueName queue) {
             return replicas.traceNext(queue);
+        }
+
+        @Override
+        public CompletionStage<QueuePage> page(QueuePage.Cursor from) {
+            return QueuePage.read(replicas.replica(from.incarnation()), from);
         }
 
         @Override

@@ -1,12 +1,14 @@
 package io.leveret.node;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementForecast;
 import io.leveret.node.control.ControlScope;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +24,18 @@ final class ClusterPlanner implements ControlScope.Planner {
     }
 
     @Override
-    public void rebalance() {
+    public void rebalance(ToLongFunction<QueueName> weights) {
         PlacementController running = controller;
         if (running != null) {
-            running.rebalance(queue -> true);
+            running.rebalance(weights);
+        }
+    }
+
+    /** See {@link PlacementController#bringBack}. */
+    void bringBack(List<QueueName> queues) {
+        PlacementController running = controller;
+        if (running != null) {
+            running.bringBack(queues);
         }
     }
 

@@ -5,6 +5,7 @@ import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.ResourceWatch;
+import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param channelMax maximum number of channels per connection, offered to clients
  * @param eventLoops the number of threads for connections and queues
  * @param warmUpMessages how many messages the node sends to itself before it starts
+ * @param stopSync how long a planned stop waits for mirrors that are being synchronised
  */
 record NodeLimits(
         ServerLimits server,
@@ -26,13 +28,16 @@ record NodeLimits(
         @Nullable String diskFreeLimit,
         long totalMemoryBytes,
         int eventLoops,
-        int warmUpMessages) {
+        int warmUpMessages,
+        Duration stopSync) {
     private static final String MEMORY = "LEVERET_VM_MEMORY_HIGH_WATERMARK";
     private static final String DISK = "LEVERET_DISK_FREE_LIMIT";
     private static final int CHANNELS_USUAL = 2047;
     private static final int CHANNELS_MOST = 65_535;
     private static final int LOOPS_MOST = 1024;
     private static final int WARM_UP_MOST = 1_000_000;
+    /** With the handover of leaders, a stop stays within the minute that most supervisors are set to give. */
+    private static final int STOP_SYNC_SECONDS = 20;
 
     /**
      * @param heapBytes maximum size of the heap
@@ -54,7 +59,9 @@ record NodeLimits(
                 settings.given(DISK),
                 number(settings, "LEVERET_TOTAL_MEMORY", 0, 1, Long.MAX_VALUE),
                 (int) number(settings, "LEVERET_EVENT_LOOPS", EventLoops.usualCount(), 1, LOOPS_MOST),
-                (int) number(settings, "LEVERET_WARM_UP_MESSAGES", 0, 0, WARM_UP_MOST));
+                (int) number(settings, "LEVERET_WARM_UP_MESSAGES", 0, 0, WARM_UP_MOST),
+                Duration.ofSeconds(
+                        number(settings, "LEVERET_STOP_SYNC_SECONDS", STOP_SYNC_SECONDS, 0, Integer.MAX_VALUE)));
         watermark(MEMORY, limits.memoryHighWatermark, 1, 1);
         watermark(DISK, limits.diskFreeLimit, 1, Long.MAX_VALUE);
         return limits;

@@ -1,6 +1,7 @@
 package io.leveret.node;
 
 import io.leveret.node.control.ControlApi;
+import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.ControlServer;
 import io.leveret.node.prometheus.MetricsServer;
 import io.leveret.node.runtime.FatalFaultHandler;
@@ -34,7 +35,12 @@ final class ServedNode implements AutoCloseable {
         opened.add(new ControlServer(
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
-                () -> isReady));
+                () -> isReady && !isDrained()));
+    }
+
+    private boolean isDrained() {
+        ControlScope scope = process.scope();
+        return scope != null && scope.store().cluster().isDraining(scope.store().localNode());
     }
 
     /** See {@link NodeProcess#boot}. */

@@ -66,6 +66,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /** A node with real queues behind a real HTTP server. Its metadata are in memory. */
 final class ControlFixture implements AutoCloseable, NodeControl {
@@ -179,7 +180,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     /** Moves no queue. */
     private static final class StayingPlanner implements ControlScope.Planner {
         @Override
-        public void rebalance() {}
+        public void rebalance(ToLongFunction<QueueName> weights) {}
 
         @Override
         public List<NodeName> target(ClusterImage image, QueuePlacement queue) {

@@ -1,18 +1,20 @@
 package io.leveret.admin.cluster;
 
 import io.leveret.model.view.NamedView;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the changes of the whole cluster, for the API and the pages. */
 public final class ClusterMutations {
     private ClusterMutations() {}
 
-    /** Distributes the leaders of queues evenly over the nodes. */
-    public static Mutation rebalance() {
+    /** Distributes the leaders of queues evenly over the nodes. @param by {@code number} or {@code load}; null for the former */
+    public static Mutation rebalance(@Nullable String by) {
+        ControlPath path = ControlPath.of("rebalance", "queues");
         return Mutation.act(
                 "rebalance",
                 new Mutation.Subject("queues", "", "all", null),
                 "POST",
-                ControlPath.of("rebalance", "queues"),
+                by == null ? path : path.with("by", by),
                 null);
     }
 

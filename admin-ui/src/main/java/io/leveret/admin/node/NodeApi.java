@@ -17,11 +17,13 @@ import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -98,8 +100,8 @@ class NodeApi {
 
     @PostMapping("/rebalance/queues")
     @Needs(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> rebalance() {
-        return Answers.of(commands.apply(ClusterMutations.rebalance()));
+    ResponseEntity<Object> rebalance(@RequestParam(name = "by", required = false) @Nullable String by) {
+        return Answers.of(commands.apply(ClusterMutations.rebalance(by)));
     }
 
     @GetMapping("/aliveness-test/{vhost}")

@@ -83,7 +83,7 @@ class ClusterPage {
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "rebalance" -> {
-                    commands.apply(ClusterMutations.rebalance());
+                    commands.apply(ClusterMutations.rebalance(null));
                     flash.addFlashAttribute(
                             "done", "Rebalancing has started. The table below shows where the leaders are.");
                 }

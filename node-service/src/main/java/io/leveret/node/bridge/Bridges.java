@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs each bridge of the cluster on exactly one node. A bridge with a {@link BridgePlan#companion} runs on the node that
  * leads this queue. For the others the metadata say which: a bridge without a node is taken by the one that runs the
- * fewest. It stays there until that node stops, fails or loses the majority, or nobody wants the bridge any more. Owned by
+ * fewest. It stays there until that node is drained, stops, fails or loses the majority, or nobody wants the bridge any more. Owned by
  * one executor; any thread may call the public methods.
  */
 public final class Bridges implements MetadataListener, MajorityListener, AutoCloseable {
@@ -172,13 +172,42 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         }
         if (isServing) {
             startMine(image, wanted);
-            leaveUnwanted(image, wanted.keySet());
+            leaveUnwanted(image, wanted);
             mineOfUntaken(image, wanted)
-                    .forEach(task -> propose(
-                            task,
-                            new ClusterCommand.TakeTask(
-                                    task, node.store().localNode(), node.store().boot())));
+                    .forEach(task -> propose(task, take(task, deputy(image, task, wanted.get(task)))));
         }
+    }
+
+    private ClusterCommand take(String task, @Nullable ClusterNode deputy) {
+        return deputy == null
+                ? new ClusterCommand.TakeTask(
+                        task, node.store().localNode(), node.store().boot())
+                : new ClusterCommand.TakeTask(task, deputy.name(), deputy.boot());
+    }
+
+    /**
+     * The node that runs a bridge in place of this one, which is drained; else null. The drained node passes its part on
+     * itself, so that nodes of all versions agree on the parts.
+     */
+    private @Nullable ClusterNode deputy(ClusterImage image, String task, @Nullable BridgePlan plan) {
+        if (plan == null
+                || plan.isOfThisNode()
+                || plan.companion() != null
+                || !image.isDraining(node.store().localNode())) {
+            return null;
+        }
+        List<ClusterNode> able = image.nodes().values().stream()
+                .filter(each -> each.canHoldQueues() && !each.isDraining())
+                .toList();
+        return able.isEmpty() ? null : able.get(Math.floorMod(task.hashCode(), able.size()));
+    }
+
+    /** How many bridges still run here, although this node is drained and another can take them. */
+    public long leaving() {
+        ClusterImage image = node.store().cluster();
+        return running.entrySet().stream()
+                .filter(each -> deputy(image, each.getKey(), each.getValue().plan()) != null)
+                .count();
     }
 
     private void startMine(ClusterImage image, Map<String, BridgePlan> wanted) {
@@ -195,9 +224,10 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         }
     }
 
-    private void leaveUnwanted(ClusterImage image, Set<String> wanted) {
+    private void leaveUnwanted(ClusterImage image, Map<String, BridgePlan> wanted) {
         image.tasks().forEach((task, owner) -> {
-            if (isMine(owner) && !wanted.contains(task) && !running.containsKey(task)) {
+            boolean isWantedHere = wanted.containsKey(task) && deputy(image, task, wanted.get(task)) == null;
+            if (isMine(owner) && !isWantedHere && !running.containsKey(task)) {
                 propose(task, new ClusterCommand.LeaveTask(task, owner.node(), owner.boot()));
             }
         });
@@ -207,6 +237,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         NodeName owner = owner(image, task, plan.companion());
         return owner != null
                 && owner.equals(node.store().localNode())
+                && deputy(image, task, plan) == null
                 && (plan.companion() != null || isMine(image.tasks().get(task)));
     }
 

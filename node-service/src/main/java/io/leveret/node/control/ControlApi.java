@@ -33,6 +33,8 @@ public final class ControlApi {
         new QueueResource(resources).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
         new MessageResource(resources, clock).addTo(routes);
+        new MaintenanceResource(resources).addTo(routes);
+        new BackupResource(resources).addTo(routes);
         new VhostResource(resources).addTo(routes);
         new UserResource(resources).addTo(routes);
         new PermissionResource(resources).addTo(routes);

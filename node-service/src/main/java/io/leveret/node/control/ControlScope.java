@@ -1,6 +1,7 @@
 package io.leveret.node.control;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.view.ListenerView;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
@@ -15,6 +16,7 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.shovel.ShovelDefinition;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * The parts of the running broker that the control API uses.
@@ -67,8 +69,12 @@ public record ControlScope(
 
     /** The planner that places queues. */
     public interface Planner {
-        /** Spreads the leaders evenly. Returns at once; the moves continue in the background. */
-        void rebalance();
+        /**
+         * Spreads the leaders evenly. Returns at once; the moves continue in the background.
+         *
+         * @param weights how much each queue counts; one with 0 stays where it is
+         */
+        void rebalance(ToLongFunction<QueueName> weights);
 
         /** The nodes that should hold a queue in this image, the leader first. */
         List<NodeName> target(ClusterImage image, QueuePlacement queue);

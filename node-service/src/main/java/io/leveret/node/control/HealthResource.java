@@ -178,11 +178,10 @@ final class HealthResource {
     private Answer mirrorSyncCritical() {
         ClusterImage image = resources.cluster().image();
         NodeName self = resources.scope().store().localNode();
-        List<Map<String, String>> critical = image.placements().values().stream()
-                .filter(placement ->
-                        placement.isLedBy(self) && placement.replicas().size() > 1)
-                .filter(placement ->
-                        placement.inSync().stream().noneMatch(node -> !node.equals(self) && image.isLive(node)))
+        List<Map<String, String>> critical = image.ledWithoutSuccessor(self).stream()
+                // The mirrors that a new policy asks for may not exist yet.
+                .filter(each -> each.replicas().size() > 1
+                        || resources.scope().planner().target(image, each).size() > 1)
                 .map(HealthResource::named)
                 .toList();
         return critical.isEmpty()

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ReplicaView.SyncView;
+import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.metrics.QueueFault;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ public interface LedQueues {
 
     /** The state of a queue's mirrors, from its leader; empty when this node does not lead the queue. */
     CompletionStage<Map<NodeName, MirrorProgress>> mirrors(QueueName queue);
+
+    /** Reads messages without taking them. Fails when this node does not have the leadership of the cursor. */
+    CompletionStage<QueuePage> page(QueuePage.Cursor from);
 
     /** The copies on this node, of leaders and mirrors, that are broken or have lost messages. */
     List<QueueFault> faults();

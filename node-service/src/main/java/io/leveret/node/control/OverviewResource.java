@@ -53,8 +53,7 @@ final class OverviewResource {
                 .add("GET", "nodes", request -> Answer.of(nodes(request)))
                 .add("GET", "nodes/{}", this::node)
                 .add("DELETE", "nodes/{}", this::forget)
-                .add("GET", "feature-flags", request -> Answer.of(FEATURES))
-                .add("POST", "rebalance/queues", this::rebalance);
+                .add("GET", "feature-flags", request -> Answer.of(FEATURES));
     }
 
     private static FeatureView feature(String name, String description) {
@@ -207,11 +206,6 @@ final class OverviewResource {
             throw ControlRefusal.badRequest("the node is running");
         }
         Await.outcome(resources.writable().store().propose(new ClusterCommand.ForgetNode(node)));
-        return Answer.done();
-    }
-
-    private Answer rebalance(ControlRequest request) {
-        resources.writable().planner().rebalance();
         return Answer.done();
     }
 }

@@ -40,6 +40,7 @@ public final class ConnectionRegistry {
     private final ClientEvents events = new ClientEvents();
     private volatile @Nullable String refusal;
     private boolean isForGood;
+    private volatile @Nullable String maintenance;
     private volatile @Nullable String alarm;
 
     ConnectionRegistry(Admission admission, Intake intake, LargeBodies bodies) {
@@ -206,6 +207,21 @@ public final class ConnectionRegistry {
         refusal = reason;
     }
 
+    /** Refuses new connections with this reason, until it is set to null. {@link #accept} does not end this. */
+    public void refuseForMaintenance(@Nullable String reason) {
+        maintenance = reason;
+    }
+
+    /** The names of the open connections. */
+    public List<String> names() {
+        return open.stream().map(OpenConnection::name).toList();
+    }
+
+    /** Closes the connections of these names with reply code 320. */
+    public void closeConnections(Set<String> names, String reason) {
+        close(each -> names.contains(each.name()), reason);
+    }
+
     /** Accepts new connections again. */
     public synchronized void accept() {
         refusal = isForGood ? refusal : null;
@@ -227,7 +243,8 @@ public final class ConnectionRegistry {
 
     @Nullable
     String refusal() {
-        return refusal;
+        String reason = refusal;
+        return reason == null ? maintenance : reason;
     }
 
     /** The reason why publishers are blocked; null when they are not. */

@@ -95,6 +95,20 @@ public final class ClusterImage {
         return nodes.get(name);
     }
 
+    /** Whether the node is in maintenance. */
+    public boolean isDraining(NodeName name) {
+        ClusterNode node = nodes.get(name);
+        return node != null && node.isDraining();
+    }
+
+    /** The queues that the node leads, and that no other live node has in sync. Queues without mirrors are among them. */
+    public List<QueuePlacement> ledWithoutSuccessor(NodeName leader) {
+        return placements.values().stream()
+                .filter(each -> each.isLedBy(leader))
+                .filter(each -> each.inSync().stream().noneMatch(node -> !node.equals(leader) && isLive(node)))
+                .toList();
+    }
+
     public boolean isLive(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isLive();

@@ -23,11 +23,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,27 +125,30 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Moves leaders so that the nodes lead similar numbers of these queues. Works on any node.
+     * Moves leaders so that the nodes lead queues of a similar weight in sum. Works on any node.
      *
+     * @param weights how much each queue counts; one with 0 stays where it is
      * @return the number of leaders that moved
      */
-    public CompletionStage<Integer> rebalance(Predicate<QueueName> which) {
+    public CompletionStage<Integer> rebalance(ToLongFunction<QueueName> weights) {
         return store.clusterUpToDate().thenCompose(image -> {
             List<QueuePlacement> queues = image.placements().values().stream()
-                    .filter(each -> which.test(each.queue()))
+                    .filter(each -> weights.applyAsLong(each.queue()) > 0)
                     .toList();
-            List<Move.Step> steps = Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each));
+            List<Move.Step> steps =
+                    Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), weights);
             LOG.info("rebalance: {} of {} queues get another leader", steps.size(), queues.size());
-            return move(steps, 0);
+            return moves.move(steps).thenApply(done -> steps.size());
         });
     }
 
-    private CompletionStage<Integer> move(List<Move.Step> steps, int from) {
-        if (from >= steps.size()) {
-            return CompletableFuture.completedFuture(steps.size());
-        }
-        int to = Math.min(steps.size(), from + STEPS_MAX);
-        return moves.move(List.copyOf(steps.subList(from, to))).thenCompose(done -> move(steps, to));
+    /** Moves the leaders of these queues to this node, where it has a mirror in sync that the policy wants. Any thread. */
+    public void bringBack(List<QueueName> queues) {
+        ClusterImage image = store.cluster();
+        List<QueuePlacement> placed =
+                queues.stream().map(image::placement).filter(Objects::nonNull).toList();
+        moves.move(
+                Rebalance.towards(store.localNode(), new PlannedLoads(image), placed, each -> mirroring(image, each)));
     }
 
     private @Nullable MirroringPolicy mirroring(ClusterImage image, QueuePlacement placement) {

@@ -54,8 +54,7 @@ public final class PlannedLoads {
     }
 
     boolean isDraining(NodeName node) {
-        ClusterNode known = image.node(node);
-        return known != null && known.isDraining();
+        return image.isDraining(node);
     }
 
     int leaders(NodeName node) {

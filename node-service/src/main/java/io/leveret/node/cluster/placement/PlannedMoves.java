@@ -22,6 +22,9 @@ final class PlannedMoves {
     /** Longer than the time that a leader gives its consumers, with a commit and a command after it. */
     static final long PATIENCE_NANOS = Duration.ofSeconds(4).toNanos();
 
+    /** A queue pauses while it moves, and the pause grows with the number of queues that move with it. */
+    private static final int TOGETHER_MAX = 100;
+
     private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final MetadataStore store;
@@ -39,6 +42,14 @@ final class PlannedMoves {
 
     /** Any thread. @return a stage that completes when each step took effect, was refused, or is obsolete */
     CompletionStage<Outcome> move(List<Move.Step> steps) {
+        if (steps.size() <= TOGETHER_MAX) {
+            return moveTogether(steps);
+        }
+        return moveTogether(steps.subList(0, TOGETHER_MAX))
+                .thenCompose(done -> move(steps.subList(TOGETHER_MAX, steps.size())));
+    }
+
+    private CompletionStage<Outcome> moveTogether(List<Move.Step> steps) {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         steps.forEach(asks);
         long deadline = clock.nanoTime() + PATIENCE_NANOS;

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Pure.
  */
 public final class Rebalance {
+    /** A move must gain more than this part of the weight of its queue, because measured weights waver. */
+    private static final int GAIN_DIVISOR = 10;
+
     private Rebalance() {}
 
     /**
@@ -29,19 +34,23 @@ public final class Rebalance {
      *
      * @param queues the queues to spread; only the mirrored ones are counted and moved
      * @param policies the mirroring policy of a queue; null for none
+     * @param weights how much each queue counts, at least 1
      */
     public static List<Move.Step> plan(
             PlannedLoads loads,
             Collection<QueuePlacement> queues,
-            Function<QueuePlacement, @Nullable MirroringPolicy> policies) {
-        Map<NodeName, Integer> led = new HashMap<>();
+            Function<QueuePlacement, @Nullable MirroringPolicy> policies,
+            ToLongFunction<QueueName> weights) {
+        List<QueuePlacement> heaviestFirst = new ArrayList<>(queues);
+        heaviestFirst.sort(Comparator.comparingLong(each -> -weights.applyAsLong(each.queue())));
+        Map<NodeName, Long> led = new HashMap<>();
         Map<QueuePlacement, List<NodeName>> open = new HashMap<>();
         Set<QueuePlacement> left = new LinkedHashSet<>();
-        for (QueuePlacement queue : queues) {
+        for (QueuePlacement queue : heaviestFirst) {
             NodeName leader = queue.leader();
             MirroringPolicy policy = policies.apply(queue);
             if (leader != null && queue.isOpened() && policy != null) {
-                led.merge(leader, 1, Integer::sum);
+                led.merge(leader, weights.applyAsLong(queue.queue()), Long::sum);
                 List<NodeName> able = able(loads, queue, leader, policy);
                 if (!able.isEmpty()) {
                     open.put(queue, able);
@@ -57,15 +66,35 @@ public final class Rebalance {
             for (QueuePlacement queue : left) {
                 NodeName from = queue.leader();
                 NodeName to = emptiest(led, open.get(queue)).orElse(null);
-                if (from != null && to != null && count(led, from) - count(led, to) >= 2) {
-                    led.merge(from, -1, Integer::sum);
-                    led.merge(to, 1, Integer::sum);
+                long weight = weights.applyAsLong(queue.queue());
+                if (from != null && to != null && count(led, from) - count(led, to) > weight + weight / GAIN_DIVISOR) {
+                    led.merge(from, -weight, Long::sum);
+                    led.merge(to, weight, Long::sum);
                     moves.add(new PlacementStep.Lead(to).of(queue));
                     moved.add(queue);
                 }
             }
             left.removeAll(moved);
             isMoving = !moved.isEmpty();
+        }
+        return moves;
+    }
+
+    /** The moves that make a node the leader of all these queues that it may lead. */
+    static List<Move.Step> towards(
+            NodeName node,
+            PlannedLoads loads,
+            Collection<QueuePlacement> queues,
+            Function<QueuePlacement, @Nullable MirroringPolicy> policies) {
+        List<Move.Step> moves = new ArrayList<>();
+        for (QueuePlacement queue : queues) {
+            NodeName leader = queue.leader();
+            MirroringPolicy policy = policies.apply(queue);
+            if (leader != null
+                    && policy != null
+                    && able(loads, queue, leader, policy).contains(node)) {
+                moves.add(new PlacementStep.Lead(node).of(queue));
+            }
         }
         return moves;
     }
@@ -77,15 +106,15 @@ public final class Rebalance {
                 .toList();
     }
 
-    private static Optional<NodeName> emptiest(Map<NodeName, Integer> led, @Nullable List<NodeName> nodes) {
+    private static Optional<NodeName> emptiest(Map<NodeName, Long> led, @Nullable List<NodeName> nodes) {
         return nodes == null
                 ? Optional.empty()
                 : nodes.stream()
-                        .min(Comparator.<NodeName>comparingInt(each -> count(led, each))
+                        .min(Comparator.<NodeName>comparingLong(each -> count(led, each))
                                 .thenComparing(Comparator.naturalOrder()));
     }
 
-    private static int count(Map<NodeName, Integer> led, NodeName node) {
-        return led.getOrDefault(node, 0);
+    private static long count(Map<NodeName, Long> led, NodeName node) {
+        return led.getOrDefault(node, 0L);
     }
 }

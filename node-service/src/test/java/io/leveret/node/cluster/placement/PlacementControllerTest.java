@@ -361,7 +361,9 @@ class PlacementControllerTest {
         for (int i = 0; i < 9; i++) {
             scene.declare(i < 6 ? "a" + i : "b" + i, "ABC");
         }
-        var moved = controller.rebalance(queue -> queue.value().startsWith("a")).toCompletableFuture();
+        var moved = controller
+                .rebalance(queue -> queue.value().startsWith("a") ? 1 : 0)
+                .toCompletableFuture();
         pass(30);
         assertThat(moved).isCompletedWithValue(4);
         assertThat(scene.image.load(n("A")).leaders()).isEqualTo(5);

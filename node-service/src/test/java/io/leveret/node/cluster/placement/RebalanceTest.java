@@ -16,7 +16,8 @@ class RebalanceTest {
         return Rebalance.plan(
                 new PlannedLoads(scene.image),
                 scene.image.placements().values(),
-                each -> scene.mirroring(each.queue().value()));
+                each -> scene.mirroring(each.queue().value()),
+                name -> 1);
     }
 
     private List<Integer> leaders() {
@@ -25,6 +26,20 @@ class RebalanceTest {
             counts.add(scene.image.load(each).leaders());
         }
         return counts;
+    }
+
+    @Test
+    void aHeavyQueueCountsAsManyLightOnes() {
+        scene.policy(Scene.all());
+        for (int i = 0; i < 9; i++) {
+            scene.declare("q" + i, "ABC");
+        }
+        scene.apply(new Move(Rebalance.plan(
+                new PlannedLoads(scene.image),
+                scene.image.placements().values(),
+                each -> scene.mirroring(each.queue().value()),
+                name -> name.value().equals("q5") ? 400 : 100)));
+        assertThat(leaders()).containsExactlyInAnyOrder(1, 4, 4);
     }
 
     @Test
@@ -80,7 +95,8 @@ class RebalanceTest {
             List<Move.Step> moves = Rebalance.plan(
                     new PlannedLoads(some.image),
                     some.image.placements().values(),
-                    each -> some.mirroring(each.queue().value()));
+                    each -> some.mirroring(each.queue().value()),
+                    name -> 1);
             int before = busiest(some);
             for (Move.Step each : moves) {
                 assertThat(some.apply(new Move(List.of(each))).isRefused())

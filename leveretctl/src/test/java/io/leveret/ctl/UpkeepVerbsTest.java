@@ -1,0 +1,105 @@
+package io.leveret.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UpkeepVerbsTest extends CtlTest {
+    private static final String READ = "POST /backup/%2F/q/read";
+    private static final String WRITE = "POST /backup/%2F/q/write";
+    private static final String PAGE = "{\"messages\":[{\"key\":\"k\"}]}";
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void cluster() {
+        answers.put(
+                "GET /definitions",
+                "200 {\"queues\":[{\"vhost\":\"/\",\"name\":\"q\"}],\"parameters\":[{\"component\":\"shovel\"}]}");
+        answers.putAll(Map.of(
+                "GET /nodes",
+                "200 []",
+                "GET /queues",
+                "200 []",
+                "POST /definitions",
+                "204",
+                READ,
+                "200 " + PAGE,
+                WRITE,
+                "204"));
+    }
+
+    /** Makes a backup, and returns the path at which a restore notes its progress. */
+    private String backup() throws IOException {
+        assertThat(run("backup", folder.toString()).out()).contains("1 messages in 1 queues");
+        String mark = "/global-parameters/leveret-restore-"
+                + new BackupFolder(folder).verify().id();
+        answers.put("PUT " + mark, "204");
+        requests.clear();
+        return mark;
+    }
+
+    private Run restore() {
+        return run("restore", folder.toString());
+    }
+
+    @Test
+    void shovelsAreRestoredAfterTheMessages() throws IOException {
+        backup();
+        answers.put(READ, "410");
+        assertThat(restore().status()).isZero();
+        assertThat(requests)
+                .filteredOn(each -> each.startsWith(WRITE) || each.contains("shovel"))
+                .hasSize(2)
+                .startsWith(WRITE + " " + PAGE);
+    }
+
+    @Test
+    void noMessageIsRestoredTwice() throws IOException {
+        String mark = backup();
+        assertThat(restore().err()).contains("it has messages already");
+        answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":false}}");
+        assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
+        answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":true}}");
+        assertThat(restore().err()).contains("restored this backup already");
+        assertThat(requests).noneMatch(each -> each.startsWith(WRITE));
+    }
+
+    @Test
+    void aDamagedBackupIsRefusedBeforeAnyChange() throws IOException {
+        backup();
+        Files.writeString(folder.resolve("queue-1.jsonl"), "[]\n");
+        assertThat(restore().err()).contains("queue-1.jsonl does not match its checksum");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aBackupThatFailedIsNeitherRestoredNorOverwritten() {
+        answers.put(READ, "400 {\"reason\":\"its leader changed\"}");
+        assertThat(run("backup", folder.toString()).err()).contains("queue 'q' in vhost '/': its leader changed");
+        assertThat(restore().err()).contains("it was not finished");
+        assertThat(run("backup", folder.toString()).err()).contains("is not empty");
+    }
+
+    @Test
+    void aPatternChoosesTheQueues() {
+        assertThat(run("backup", folder.toString(), "--queue-pattern", "^other").out())
+                .contains("0 messages");
+    }
+
+    @Test
+    void drainSaysWhatStaysAndWhatIsLate() {
+        answers.put("PUT /node/maintenance", "204");
+        answers.put("GET /node/maintenance", "200 {\"staying\":[\"q\"]}");
+        assertThat(run("drain").out()).contains("Queue q stays");
+        answers.put("GET /node/maintenance", "200 {\"leaders\":2}");
+        assertThat(run("drain", "--timeout", "2").err()).contains("still has 2 leaders");
+    }
+}

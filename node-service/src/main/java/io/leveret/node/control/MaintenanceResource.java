@@ -1,0 +1,119 @@
+package io.leveret.node.control;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Drains and revives this node, and spreads the leaders of queues. */
+final class MaintenanceResource {
+    private static final long MEASURE_SECONDS = 2;
+
+    private final Resources resources;
+
+    MaintenanceResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    void addTo(Routes routes) {
+        routes.add("GET", "node/maintenance", request -> progress())
+                .add("PUT", "node/maintenance", request -> setDraining(true))
+                .add("DELETE", "node/maintenance", request -> setDraining(false))
+                .add("POST", "rebalance/queues", this::rebalance);
+    }
+
+    private Answer setDraining(boolean isDraining) {
+        MetadataStore store = resources.writable().store();
+        Await.outcome(store.propose(new ClusterCommand.SetDraining(store.localNode(), isDraining)));
+        return Answer.done();
+    }
+
+    /**
+     * What is still on this node.
+     *
+     * @param leaders how many can move to another node
+     * @param staying the queues that no other node can lead now
+     */
+    record Progress(boolean draining, int connections, long leaders, long shovels, List<String> staying) {}
+
+    private Answer progress() {
+        ControlScope scope = resources.scope();
+        ClusterImage image = resources.cluster().image();
+        NodeName self = scope.store().localNode();
+        List<QueuePlacement> led = image.placements().values().stream()
+                .filter(each -> each.isLedBy(self))
+                .toList();
+        List<String> staying = led.stream()
+                .filter(each -> each.mirrors().stream()
+                        .noneMatch(node -> each.isInSync(node) && image.isLive(node) && !image.isDraining(node)))
+                .map(each -> each.queue().toString())
+                .toList();
+        NodeReport own = Await.result(resources.cluster().local(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
+        return Answer.of(new Progress(
+                image.isDraining(self),
+                Objects.requireNonNull(own.connections()).size(),
+                led.size() - staying.size(),
+                scope.bridges().leaving(),
+                staying));
+    }
+
+    private Answer rebalance(ControlRequest request) {
+        ControlScope scope = resources.writable();
+        BoundedPattern vhosts = pattern(request, "vhost-pattern");
+        BoundedPattern queues = pattern(request, "queue-pattern");
+        String by = request.query().getOrDefault("by", "number");
+        Map<QueueName, Long> weights = new HashMap<>();
+        switch (by) {
+            case "number" -> resources.cluster().image().placements().keySet().forEach(each -> weights.put(each, 1L));
+            case "load" -> weights.putAll(loads());
+            default ->
+                throw ControlRefusal.badRequest("leaders are spread by 'number' or by 'load', not by '" + by + "'");
+        }
+        weights.keySet().removeIf(each -> !vhosts.isIn(each.vhost().value()) || !queues.isIn(each.value()));
+        scope.planner().rebalance(queue -> weights.getOrDefault(queue, 0L));
+        return Answer.done();
+    }
+
+    private static BoundedPattern pattern(ControlRequest request, String name) {
+        try {
+            return BoundedPattern.compile(request.query().getOrDefault(name, ".*"));
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest(name + " is not a regular expression: " + e.getMessage());
+        }
+    }
+
+    /** How many messages enter and leave each queue in the next moments. */
+    private Map<QueueName, Long> loads() {
+        Map<QueueName, Long> before = traffic();
+        Await.result(new CompletableFuture<>().completeOnTimeout(true, MEASURE_SECONDS, TimeUnit.SECONDS));
+        Map<QueueName, Long> loads = traffic();
+        loads.replaceAll((queue, total) -> Math.max(0, total - before.getOrDefault(queue, total)));
+        return loads;
+    }
+
+    private Map<QueueName, Long> traffic() {
+        Map<QueueName, Long> totals = new HashMap<>();
+        for (NodeReport node : resources.cluster().reports(Set.of(Part.QUEUES), ClusterView.Selection.ALL)) {
+            for (QueueReport each : Objects.requireNonNull(node.queues())) {
+                totals.put(
+                        QueueName.of(each.vhost(), each.name()),
+                        each.stats().total(Counter.PUBLISH) + each.stats().total(Counter.DELIVER_GET));
+            }
+        }
+        return totals;
+    }
+}

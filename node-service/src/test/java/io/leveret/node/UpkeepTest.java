@@ -1,0 +1,277 @@
+package io.leveret.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.GetResponse;
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.model.control.ControlSignature;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Maintenance and backup on whole nodes, in this process. They share one cluster, because its start takes longest. */
+@Timeout(180)
+class UpkeepTest {
+    private static final int MESSAGES = 600;
+    private static final String MAINTENANCE = "/node/maintenance";
+    private static final String CRITICAL = "/health/checks/node-is-mirror-sync-critical";
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
+
+    @TempDir
+    static Path folder;
+
+    private static Node a;
+    private static Node b;
+    private static Node c;
+
+    private static final class Node {
+        final MemberAddress address;
+        final int amqpPort;
+        final ServedNode served;
+
+        Node(String name, Iterator<Integer> ports, String others) {
+            address = new MemberAddress(
+                    new NodeName(name), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
+            amqpPort = ports.next();
+            served = new ServedNode(NodeConfig.fromEnvironment(Map.of(
+                    "LEVERET_SECRET",
+                    ControlFixture.SECRET,
+                    "LEVERET_NODE_NAME",
+                    name,
+                    "LEVERET_INITIAL_MEMBERS",
+                    address + others,
+                    "LEVERET_AMQP_PORT",
+                    String.valueOf(amqpPort),
+                    "LEVERET_METRICS_PORT",
+                    String.valueOf(ports.next()),
+                    "LEVERET_DATA",
+                    folder.resolve(name).toString())));
+        }
+
+        HttpResponse<String> send(String method, String target, String body, String user) throws Exception {
+            String millis = Long.toString(System.currentTimeMillis());
+            String nonce = UUID.randomUUID().toString();
+            byte[] bytes = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+            String signature = new ControlSignature(ControlFixture.SECRET)
+                    .sign(new ControlSignature.Request(method, target, user, millis, nonce), bytes);
+            return HTTP.send(
+                    HttpRequest.newBuilder(URI.create("http://" + address.control() + target))
+                            .method(method, HttpRequest.BodyPublishers.ofByteArray(bytes))
+                            .header(ControlSignature.TIME_HEADER, millis)
+                            .header(ControlSignature.NONCE_HEADER, nonce)
+                            .header(ControlSignature.USER_HEADER, user)
+                            .header(ControlSignature.BODY_HEADER, ControlSignature.digest(bytes))
+                            .header(ControlSignature.SIGNATURE_HEADER, signature)
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+        }
+
+        JsonNode ask(String method, String path, String body) throws Exception {
+            HttpResponse<String> answer = send(method, "/control" + path, body, "");
+            assertThat(answer.statusCode()).as(answer.body()).isLessThan(300);
+            return JsonMapper.shared().readTree(answer.body());
+        }
+
+        boolean passes(String check) throws Exception {
+            return send("GET", "/control" + check, "", "").statusCode() == 200;
+        }
+
+        boolean isReady() throws Exception {
+            return send("GET", "/actuator/health/readiness", "", "").statusCode() == 200;
+        }
+
+        Connection connect() throws Exception {
+            ConnectionFactory factory = new ConnectionFactory();
+            factory.setPort(amqpPort);
+            factory.setAutomaticRecoveryEnabled(false);
+            return factory.newConnection();
+        }
+
+        void fill(String queue) throws Exception {
+            try (Connection connection = connect()) {
+                Channel channel = connection.createChannel();
+                channel.queueDeclare(queue, true, false, false, Map.of("x-queue-mode", "lazy"));
+                channel.queueBind(queue, "amq.direct", queue);
+                channel.confirmSelect();
+                for (int i = 0; i < MESSAGES; i++) {
+                    channel.basicPublish("amq.direct", queue, properties(i), new byte[i == 1 ? 1_500_000 : i]);
+                }
+                channel.waitForConfirmsOrDie();
+            }
+        }
+    }
+
+    private static AMQP.BasicProperties properties(int number) {
+        return new AMQP.BasicProperties.Builder()
+                .deliveryMode(1 + number % 2)
+                .headers(Map.of("n", (short) number))
+                .build();
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        Iterator<Integer> ports = FreePorts.choose(18).iterator();
+        a = new Node("a", ports, "");
+        b = new Node("b", ports, "," + a.address);
+        c = new Node("c", ports, "," + a.address);
+        onAll(ServedNode::boot);
+        mirror("ha");
+    }
+
+    @AfterAll
+    static void stop() {
+        onAll(ServedNode::abandon);
+        THREADS.shutdownNow();
+    }
+
+    private static void onAll(Consumer<ServedNode> action) {
+        Stream.of(a, b, c)
+                .map(each -> CompletableFuture.runAsync(() -> action.accept(each.served), THREADS))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static void mirror(String prefix) throws Exception {
+        a.ask(
+                "PUT",
+                "/policies/%2F/" + prefix,
+                "{'pattern':'^" + prefix + "','definition':{'ha-mode':'all','ha-sync-mode':'automatic'}}");
+    }
+
+    private static String leader(String queue) throws Exception {
+        return b.ask("GET", "/queues/%2F/" + queue, "").path("node").asString("");
+    }
+
+    private static String shovelNode() throws Exception {
+        return b.ask("GET", "/shovels", "").path(0).path("node").asString("");
+    }
+
+    @Test
+    void aDrainedNodeGivesAllAwayAndGetsItsLeadersBack() throws Exception {
+        a.fill("ha.drained");
+        a.fill("lonely");
+        a.ask(
+                "PUT",
+                "/parameters/shovel/%2F/s",
+                "{'value':{'src-uri':'amqp://','src-queue':'from','dest-uri':'amqp://','dest-queue':'to'}}");
+        await().until(() -> shovelNode().equals("a"));
+        Connection client = a.connect();
+        String cursor =
+                b.ask("POST", "/backup/%2F/ha.drained/read", "").path("next").toString();
+
+        a.ask("PUT", MAINTENANCE, "");
+        assertThat(a.isReady()).isFalse();
+        await().until(() -> !client.isOpen()
+                && leader("ha.drained").matches("[bc]")
+                && shovelNode().matches("[bc]"));
+        assertThatThrownBy(a::connect).hasStackTraceContaining("maintenance mode");
+        assertThat(a.ask("GET", MAINTENANCE, "").path("staying").toString())
+                .contains("lonely")
+                .doesNotContain("ha.drained");
+        assertThat(b.send("POST", "/control/backup/%2F/ha.drained/read", cursor, "")
+                        .body())
+                .contains("its leader changed");
+
+        a.ask("DELETE", MAINTENANCE, "");
+        await().until(() -> a.isReady() && leader("ha.drained").equals("a"));
+        a.connect().close();
+    }
+
+    @Test
+    void aStopWaitsForAMirrorAndARestartEndsTheMaintenance() throws Exception {
+        c.fill("late");
+        // An alarm holds the synchronisation up.
+        c.ask("PUT", "/node/disk-limit", "{'bytes':" + (1L << 60) + "}");
+        await().until(() -> !b.passes("/aliveness-test/%2F"));
+        mirror("late");
+        assertThat(c.passes(CRITICAL)).isFalse();
+        await().until(() ->
+                !b.ask("GET", "/queues/%2F/late", "").path("slave_nodes").isEmpty());
+        c.ask("PUT", MAINTENANCE, "");
+
+        Future<?> stop = THREADS.submit(() -> c.ask("POST", "/node/process/stop_app", ""));
+        await().during(Duration.ofSeconds(1)).until(() -> !stop.isDone());
+        c.ask("PUT", "/node/disk-limit", "{'bytes':1}");
+        stop.get();
+        try (Connection connection = b.connect()) {
+            assertThat(connection.createChannel().messageCount("late")).isEqualTo(MESSAGES);
+        }
+        c.ask("POST", "/node/process/start_app", "");
+        assertThat(c.isReady()).isTrue();
+    }
+
+    @Test
+    void aRebalanceByLoadPartsTwoBusyQueues() throws Exception {
+        b.fill("ha.busy1");
+        b.fill("ha.busy2");
+        Future<?> asked = THREADS.submit(() -> a.ask("POST", "/rebalance/queues?by=load&queue-pattern=busy", ""));
+        try (Connection connection = b.connect()) {
+            Channel channel = connection.createChannel();
+            await().until(() -> {
+                channel.basicPublish("", "ha.busy1", null, new byte[0]);
+                channel.basicPublish("", "ha.busy2", null, new byte[0]);
+                return asked.isDone() && !leader("ha.busy1").equals(leader("ha.busy2"));
+            });
+        }
+    }
+
+    @Test
+    void pagesCopyAQueueOfAnotherNodeAndLeaveItAsItWas() throws Exception {
+        a.fill("source");
+        a.ask("PUT", "/queues/%2F/ha.copy", "{'durable':true}");
+        try (Connection connection = a.connect()) {
+            Channel channel = connection.createChannel();
+            channel.basicGet("source", false);
+            for (JsonNode cursor = JsonMapper.shared().createObjectNode(); cursor.isObject(); ) {
+                JsonNode page = b.ask("POST", "/backup/%2F/source/read", cursor.toString());
+                b.ask("POST", "/backup/%2F/ha.copy/write", page.toString());
+                cursor = page.path("next");
+                channel.basicPublish("", "source", null, new byte[0]);
+            }
+            assertThat(channel.messageCount("ha.copy")).isEqualTo(MESSAGES);
+            for (int i = 0; i < MESSAGES; i++) {
+                GetResponse copy = channel.basicGet("ha.copy", true);
+                assertThat(copy.getProps()).isEqualTo(properties(i));
+                assertThat(copy.getEnvelope().getExchange()).isEqualTo("amq.direct");
+                assertThat(copy.getEnvelope().getRoutingKey()).isEqualTo("source");
+                assertThat(copy.getEnvelope().isRedeliver()).isTrue();
+                if (i > 0) {
+                    GetResponse original = channel.basicGet("source", true);
+                    assertThat(original.getBody()).isEqualTo(copy.getBody());
+                    assertThat(original.getEnvelope().isRedeliver()).isFalse();
+                }
+            }
+        }
+        assertThat(b.send("POST", "/control/backup/%2F/source/read", "", "guest")
+                        .statusCode())
+                .isEqualTo(401);
+    }
+}
