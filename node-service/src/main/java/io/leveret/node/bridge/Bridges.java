@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +92,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 node.isBlocked(),
                 node.store().localNode() + "/" + node.store().boot(),
                 executor,
-                new AtomicLong(LocalBroker.FIRST_SERIAL));
+                PublisherKind.BRIDGE.serials());
     }
 
     /** A bridge that this node runs. @param atMillis the time of the progress, since 1970 */

@@ -34,8 +34,6 @@ record LocalBroker(
         String ownerPrefix,
         SerialExecutor executor,
         AtomicLong serials) {
-    /** The connections and channels of clients have numbers from 1 on, so they never collide with these. */
-    static final long FIRST_SERIAL = 1L << 61;
 
     private static final long ANSWER_SECONDS_MAX = 30;
 

@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
@@ -16,13 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the messages of a queue page by page, and puts such pages into a queue. Only for the operator. */
 final class BackupResource {
-    /** Above the numbers of clients, and far from those of {@link MessageResource}. */
-    private static final long FIRST_SERIAL = (1L << 62) + (1L << 59);
     /** Parsers of JSON limit the length of a text. */
     private static final int PIECE_BYTES = 1 << 20;
 
     private final Resources resources;
-    private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
+    private final AtomicLong serials = PublisherKind.RESTORE.serials();
 
     BackupResource(Resources resources) {
         this.resources = resources;

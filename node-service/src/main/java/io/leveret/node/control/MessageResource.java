@@ -13,6 +13,7 @@ import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.vhost.BrokerException;
@@ -45,12 +46,9 @@ final class MessageResource {
     /** What a message takes besides its header and payload. */
     private static final int MESSAGE_OVERHEAD = 500;
 
-    /** The publishers of clients have numbers from 1 on, so they never collide with these. */
-    private static final long FIRST_SERIAL = 1L << 62;
-
     private final Resources resources;
     private final NodeClock clock;
-    private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
+    private final AtomicLong serials = PublisherKind.HTTP.serials();
 
     MessageResource(Resources resources, NodeClock clock) {
         this.resources = resources;

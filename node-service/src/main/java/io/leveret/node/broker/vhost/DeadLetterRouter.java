@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,11 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * belongs to its queue's executor.
  */
 public final class DeadLetterRouter {
-    /** Publishers of clients are numbered from 1 on and never reach this number. */
-    private static final long FIRST_SERIAL = 1L << 61;
 
     private final DeadLetterPublisher.Services services;
-    private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
+    private final AtomicLong serials = PublisherKind.DEAD_LETTERS.serials();
 
     public DeadLetterRouter(VirtualHosts vhosts, Definitions definitions, NodeClock clock) {
         services = new DeadLetterPublisher.Services(vhosts, definitions, new PolicyMatchers(), clock);
