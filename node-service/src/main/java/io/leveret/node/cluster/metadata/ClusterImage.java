@@ -91,6 +91,11 @@ public final class ClusterImage {
         return NodeRules.needing(new ClusterEdit(this, index), node);
     }
 
+    /** Whether the node belongs to the cluster, even if it has never been up. */
+    public boolean isMember(NodeName name) {
+        return nodes().containsKey(name) || addresses.containsKey(name);
+    }
+
     public @Nullable ClusterNode node(NodeName name) {
         return nodes.get(name);
     }

@@ -31,8 +31,12 @@ import org.slf4j.LoggerFactory;
  *                                                   empty; the leader adds it again
  * no data, and some voter does not answer --------> ask again
  * no data, and the node was told to join ----------> it never begins with the list of voters
+ * has data, and a new address --------------------> the leader removes this node from the voters, and adds it again
  * data was damaged, and no other voter has any ---> ask again; an operator must restore it
  * </pre>
+ *
+ * <p>A node that is added is a learner first: it gets the log, and becomes a voter when it has caught up. Ratis makes one
+ * change at a time, and refuses one that was planned for other voters.
  *
  * <p>All nodes begin with the same list, so two groups cannot form. Steps run on the worker of the store and may take
  * some seconds.
@@ -52,6 +56,9 @@ final class GroupFormation {
     private int generation;
     private boolean isBegun;
     private boolean isComplete;
+    private boolean isRecorded;
+    private boolean isLeaderMissed;
+    private final Set<RaftPeerId> foreign = new HashSet<>();
     private List<String> lastSilent = List.of();
 
     /** @param begun see {@link #begun} */
@@ -62,6 +69,8 @@ final class GroupFormation {
         this.generation = generation;
         this.isBegun = begun != null;
         this.isComplete = Boolean.TRUE.equals(begun);
+        this.isRecorded = isComplete;
+        raft.candidacy().learner(isBegun && !isComplete);
     }
 
     static Path groupFolder(MetadataSettings settings, int generation) {
@@ -154,6 +163,7 @@ final class GroupFormation {
         } else if (!isUnknown && !isNoted(JOINING)) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
             begin(WITH_VOTERS, true);
+            isRecorded = true;
             isComplete = true;
         } else if (!silent.equals(lastSilent)) {
             lastSilent = silent;
@@ -191,43 +201,100 @@ final class GroupFormation {
      * start an election when the leader stops replicating to it, and then be told to leave.
      */
     private void beginEmpty() throws IOException {
-        Voters voters = voters();
+        Voters voters = awaitedVoters();
         if (voters == null) {
             return;
         }
-        LOG.info("the cluster has metadata and this node has none: it joins empty");
         if (voters.has(raft.self())) {
+            LOG.warn(
+                    "the cluster knows {}, and this node has no metadata: it takes that member's place, and gets the metadata from the others",
+                    raft.self());
             raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
         }
+        LOG.info("this node joins as a learner, and votes when it has caught up");
+        raft.candidacy().learner(true);
         begin(EMPTY, false);
     }
 
     /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
     private void rejoin() throws IOException {
         if (!raft.isLeader()) {
-            Voters voters = voters();
+            Voters voters = awaitedVoters();
+            // Without a leader this node may have the longest log, so that only it can be elected.
+            raft.candidacy().learner(voters != null);
             if (voters == null) {
                 return;
             }
+            if (voters.hasElsewhere(raft.selfPeer())) {
+                raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+                return;
+            }
             if (!voters.has(raft.self())) {
-                List<RaftPeer> with = new ArrayList<>(voters.current());
-                // A node that was alone may have listened on another address when it began its log.
-                with.replaceAll(each -> raft.others().stream()
-                        .filter(known -> known.getId().equals(each.getId()))
-                        .findFirst()
-                        .orElse(each));
-                with.add(raft.selfPeer());
-                raft.vote(voters.leader(), voters.current(), with);
+                raft.vote(voters.leader(), voters.current(), withSelf(voters.current()));
             }
         }
-        file.write(JOINED.getBytes(StandardCharsets.UTF_8));
+        raft.candidacy().learner(false);
         isComplete = true;
     }
 
-    /** Whether the Raft leader says that this node is no voter. */
-    boolean isRemoved() {
+    private List<RaftPeer> withSelf(List<RaftPeer> current) {
+        List<RaftPeer> with = new ArrayList<>(current);
+        if (current.size() == 1) {
+            // A node that was alone may have listened on another address when it began its log.
+            raft.others().stream()
+                    .filter(known -> known.getId().equals(current.get(0).getId()))
+                    .forEach(known -> with.set(0, known));
+        }
+        with.add(raft.selfPeer());
+        return with;
+    }
+
+    /**
+     * Ends the joining when the metadata names this node. Until then the leader takes the vote of a silent node away, and
+     * the next start asks for it again.
+     */
+    void noteIfRecorded(ClusterImage image) {
+        try {
+            if (!isRecorded && image.isMember(settings.node())) {
+                file.write(JOINED.getBytes(StandardCharsets.UTF_8));
+                isRecorded = true;
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot note yet that this node has joined: {}", e.toString());
+        }
+    }
+
+    /**
+     * Asks why no Raft leader calls this node. It begins to join again if the leader has a former address of it, or has given
+     * up on its joining.
+     *
+     * @return whether the leader says that this node is no member any more
+     */
+    boolean askLeader() {
         Voters voters = voters();
-        return voters != null && !voters.has(raft.self());
+        if (voters == null) {
+            return false;
+        }
+        if (voters.hasElsewhere(raft.selfPeer())) {
+            joinAgain("the cluster knows another address of it");
+        } else if (!voters.has(raft.self())) {
+            if (isRecorded) {
+                return true;
+            }
+            joinAgain("it was silent for too long while it joined");
+        }
+        return false;
+    }
+
+    private void joinAgain(String why) {
+        LOG.warn("this node joins again with its data, because {}", why);
+        try {
+            file.write(EMPTY.getBytes(StandardCharsets.UTF_8));
+            isRecorded = false;
+            isComplete = false;
+        } catch (IOException e) {
+            LOG.warn("cannot join again yet: {}", e.toString());
+        }
     }
 
     /** Asks the Raft leader to remove this node from the voters. Returns true when it is none any more. */
@@ -250,9 +317,25 @@ final class GroupFormation {
             return current.stream().anyMatch(each -> each.getId().equals(node));
         }
 
+        boolean hasElsewhere(RaftPeer node) {
+            return current.stream()
+                    .anyMatch(each -> each.getId().equals(node.getId())
+                            && !each.getAddress().equals(node.getAddress()));
+        }
+
         List<RaftPeer> without(RaftPeerId node) {
             return current.stream().filter(each -> !each.getId().equals(node)).toList();
         }
+    }
+
+    private @Nullable Voters awaitedVoters() {
+        Voters voters = voters();
+        if (voters == null && !isLeaderMissed) {
+            LOG.info(
+                    "this node can join when a majority of the cluster runs without it. If that will not happen, use force_boot on a node that has the data");
+        }
+        isLeaderMissed = voters == null;
+        return voters;
     }
 
     /** Looks for the leader, also among nodes that have joined since this one got its list. */
@@ -278,6 +361,11 @@ final class GroupFormation {
         try {
             return raft.ask(peer);
         } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains(RaftGuard.REFUSAL) && foreign.add(peer)) {
+                LOG.warn(
+                        "{} belongs to another cluster than this node, or has another secret. Reset the one that is in the wrong cluster, and let it join",
+                        peer);
+            }
             return null;
         }
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.metadata;
 
+import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,13 @@ final class KnownCommits {
             }
         }
         return waiting.isEmpty() ? null : PATIENCE_NANOS;
+    }
+
+    /** Fails all that wait. */
+    void close() {
+        for (Waiter each = waiting.poll(); each != null; each = waiting.poll()) {
+            each.answer().completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
+        }
     }
 
     /** Does what Ratis does when the leader tells a commit. Ratis commits no more than is on this disk. */

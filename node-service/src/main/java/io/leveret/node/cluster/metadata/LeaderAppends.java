@@ -25,12 +25,16 @@ final class LeaderAppends {
     /**
      * Repairs another fault. When a connection breaks between an entry and its answer, the leader learns only with the next
      * entry that the follower has it. But a new leader takes no entry before its first one is committed, so it would wait for ever.
+     * That entry is a list of voters. A change of voters would stay half done in the same way.
      */
-    static void repeatFirstEntry(RaftServer.Division division) {
-        if (!division.getInfo().isLeader() || division.getInfo().isLeaderReady()) {
+    static void repeatVoters(RaftServer.Division division) {
+        if (!division.getInfo().isLeader()) {
             return;
         }
         long last = division.getRaftLog().getNextIndex() - 1;
+        if (last != division.getRaftConf().getLogEntryIndex()) {
+            return;
+        }
         appenders(division)
                 .filter(each -> each instanceof LogAppenderBase sending && !sending.hasPendingDataRequests())
                 .filter(each -> each.getFollower().getMatchIndex() < last
@@ -39,6 +43,11 @@ final class LeaderAppends {
                     each.getFollower().computeNextIndex(next -> Math.min(next, last));
                     each.notifyLogAppender();
                 });
+    }
+
+    /** Whether this node sends the log to one that is no voter yet. Only a new entry shows that such a node has all others. */
+    static boolean hasLearner(RaftServer.Division division) {
+        return appenders(division).anyMatch(each -> division.getRaftConf().getPeer(each.getFollowerId()) == null);
     }
 
     /** What sends the log to each follower; empty if this node does not lead. */

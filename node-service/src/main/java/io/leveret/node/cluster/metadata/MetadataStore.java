@@ -29,6 +29,9 @@ public interface MetadataStore extends Definitions {
     /** Adds a listener that hears when this node loses or regains a majority. */
     void addMajorityListener(MajorityListener listener);
 
+    /** Completes when a node that was forgotten no longer counts for the majority, or is a member again. */
+    CompletionStage<?> voteEnded(NodeName node);
+
     NodeName localNode();
 
     /** The boot of this process. It is raised at each start, and is on disk before it is used. */

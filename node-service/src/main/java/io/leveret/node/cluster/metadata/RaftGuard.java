@@ -1,8 +1,10 @@
 package io.leveret.node.cluster.metadata;
 
 import java.security.MessageDigest;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
+import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -18,8 +20,12 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  *
  * @param password the group that a caller must name to get the list
  * @param answering runs with each answer of this node, which may tell that an entry is on its disk
+ * @param changing hears of a request to change the voters before Ratis does, and must check its group
  */
-record RaftGuard(RaftGroupId password, Runnable answering) implements ServerInterceptor {
+record RaftGuard(RaftGroupId password, Runnable answering, Consumer<SetConfigurationRequestProto> changing)
+        implements ServerInterceptor {
+    static final String REFUSAL = "not a node of this cluster";
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -35,11 +41,14 @@ record RaftGuard(RaftGroupId password, Runnable answering) implements ServerInte
 
             @Override
             public void onMessage(Q message) {
+                if (message instanceof SetConfigurationRequestProto change) {
+                    changing.accept(change);
+                }
                 if (isAllowed(message)) {
                     super.onMessage(message);
                 } else if (!isRefused) {
                     isRefused = true;
-                    call.close(Status.PERMISSION_DENIED.withDescription("not a node of this cluster"), new Metadata());
+                    call.close(Status.PERMISSION_DENIED.withDescription(REFUSAL), new Metadata());
                 }
             }
 

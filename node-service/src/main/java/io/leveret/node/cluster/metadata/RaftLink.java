@@ -25,9 +25,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
@@ -47,10 +45,10 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +85,8 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final List<RaftPeer> voters;
+    private final Candidacy candidacy = new Candidacy();
+    private final RaftAddresses addresses = new RaftAddresses();
     private long lastStepDown;
     private int stepDowns;
     /** Threads for calls that block until they are answered. */
@@ -122,17 +122,31 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         server = builder.build();
         rpc = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
         rpc.addRaftPeers(voters);
+        addresses.of(server, rpc);
     }
 
-    private static Parameters parameters(MetadataSettings settings, Runnable answering) {
+    private Parameters parameters(MetadataSettings settings, Runnable answering) {
         Parameters parameters = new Parameters();
-        RaftGuard guard = new RaftGuard(groupId(settings.clusterName(), 0), answering);
+        RaftGuard guard = new RaftGuard(
+                groupId(settings.clusterName(), 0),
+                () -> {
+                    candidacy.review();
+                    answering.run();
+                },
+                this::changing);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
         MetadataSettings.Tls tls = settings.tls();
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.authorities(), true));
         }
         return parameters;
+    }
+
+    /** The Raft leader calls a node that joins before the log has its address. */
+    private void changing(SetConfigurationRequestProto change) {
+        if (change.getRpcRequest().getRaftGroupId().getId().equals(groupId.toByteString())) {
+            addresses.update(ProtoUtils.toRaftPeers(change.getPeersList()));
+        }
     }
 
     static RaftGroupId groupId(String clusterName, int generation) {
@@ -149,6 +163,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     void start() throws IOException {
         server.start();
+        candidacy.begin(division());
     }
 
     private RaftGroup group(boolean isMember) {
@@ -178,24 +193,36 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         return division != null && division.getInfo().isLeader();
     }
 
+    /** Whether this node leads, and has applied all entries of earlier leaders. */
+    boolean isReadyLeader() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().isLeaderReady();
+    }
+
     @Override
     public @Nullable RaftPeerId leader() {
         RaftServer.Division division = division();
-        if (division == null) {
+        if (division == null || division.getInfo().isCandidate()) {
             return null;
         }
         DivisionInfo information = division.getInfo();
         return information.isLeader() ? self : information.getLeaderId();
     }
 
-    /** See {@link FollowerAppends} and {@link LeaderAppends}. */
+    /** See {@link FollowerAppends}, {@link LeaderAppends} and {@link RaftAddresses}. */
     void mendAppends(long nowNanos) {
         RaftServer.Division division = division();
         if (division == null) {
             return;
         }
         FollowerAppends.mend(division);
-        LeaderAppends.repeatFirstEntry(division);
+        LeaderAppends.repeatVoters(division);
+        if (leader() != null) {
+            addresses.update(division.getRaftConf().getCurrentPeers());
+        }
+        if (LeaderAppends.hasLearner(division)) {
+            nudge();
+        }
         if (LeaderAppends.haveEnded(division) && stepDown(nowNanos)) {
             LOG.warn(
                     "this node no longer sends the metadata log to all others, so another one becomes the Raft leader");
@@ -288,6 +315,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     /** Adds this node to the group, with an empty log. */
     void addGroup(boolean isMember) throws IOException {
         server.groupManagement(GroupManagementRequest.newAdd(client, self, calls.incrementAndGet(), group(isMember)));
+        candidacy.begin(division());
     }
 
     void generation(int generation) {
@@ -411,17 +439,22 @@ final class RaftLink implements RaftCalls, AutoCloseable {
      * @return whether it tries
      */
     boolean stepDown(long nowNanos) {
-        if (!isLeader() || (stepDowns > 0 && nowNanos - lastStepDown < STEP_DOWN_NANOS)) {
-            return false;
-        }
-        lastStepDown = nowNanos;
         List<RaftPeerId> others = members().stream()
                 .map(RaftPeer::getId)
                 .filter(each -> !each.equals(self))
                 .toList();
-        int next = stepDowns++ % (others.size() + 1);
+        int next = stepDowns % (others.size() + 1);
         // Without a successor this node becomes a follower, and may be elected again.
-        RaftPeerId successor = next < others.size() ? others.get(next) : null;
+        return handOver(next < others.size() ? others.get(next) : null, nowNanos);
+    }
+
+    /** As {@link #stepDown}, to this voter. */
+    boolean handOver(@Nullable RaftPeerId successor, long nowNanos) {
+        if (!isLeader() || (stepDowns > 0 && nowNanos - lastStepDown < STEP_DOWN_NANOS)) {
+            return false;
+        }
+        lastStepDown = nowNanos;
+        stepDowns++;
         try {
             server.transferLeadershipAsync(new TransferLeadershipRequest(
                     client, self, groupId, calls.incrementAndGet(), successor, STEP_DOWN_MILLIS_MAX));
@@ -431,33 +464,8 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         return true;
     }
 
-    /**
-     * Stands for election now, and not only when the leader has been silent for a while. Ratis has this for a leader that
-     * hands over to this node.
-     */
-    void standForElection() {
-        RaftServer.Division division = division();
-        RaftPeerId leader = leader();
-        TermIndex last = division == null ? null : division.getRaftLog().getLastEntryTermIndex();
-        if (leader == null || last == null) {
-            return;
-        }
-        RaftRpcRequestProto asLeader = RaftRpcRequestProto.newBuilder()
-                .setRequestorId(leader.toByteString())
-                .setReplyId(self.toByteString())
-                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(groupId.toByteString()))
-                .build();
-        try {
-            boolean isAccepted = server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                            .setServerRequest(asLeader)
-                            .setLeaderLastEntry(last.toProto())
-                            .build())
-                    .getServerReply()
-                    .getSuccess();
-            LOG.info("the Raft leader {} has ended; this node stands for election: {}", leader, isAccepted);
-        } catch (IOException e) {
-            LOG.info("this node cannot stand for election yet: {}", e.toString());
-        }
+    Candidacy candidacy() {
+        return candidacy;
     }
 
     /** Writes a snapshot at once. */

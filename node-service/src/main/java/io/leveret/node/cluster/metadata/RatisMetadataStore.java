@@ -95,6 +95,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.faults = faults;
         this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
         Files.createDirectories(settings.folder());
+        BootCheck.beforeStart(settings);
         ForceBoot.finish(settings);
         int generation = GenerationFile.read(settings.folder());
         MetadataFolder.checkOwner(settings, generation);
@@ -153,13 +154,14 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             return FORMING_NANOS;
         }
         long now = clock.nanoTime();
+        formation.noteIfRecorded(image);
         upkeep.step(image, now);
-        removal.step(raft, formation, image, now);
+        removal.step(raft, formation, image, hasMajority(), now);
         for (NodeName each = ended.poll(); each != null; each = ended.poll()) {
             election.ended(each, now);
         }
         if (election.isPending() && election.isDue(now, settings.node(), raftLeader(), voters())) {
-            raft.standForElection();
+            raft.candidacy().standNow();
         }
         watchMajority(now);
         boolean isCalm = majority.hasMajority() && raft.leader() != null && !election.isPending();
@@ -171,6 +173,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** The way out of the Raft group. */
     public VoterRemoval removal() {
         return removal;
+    }
+
+    @Override
+    public CompletionStage<?> voteEnded(NodeName node) {
+        return removal.voteEnded(node);
     }
 
     private static long sooner(long nanos, @Nullable Long other) {
@@ -229,29 +236,14 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             if (isFound) {
                 majorityListeners.forEach(MajorityListener::majorityBack);
             }
-        } else if (isKnownAsAnother()) {
-            started.completeExceptionally(new IOException("this node has a new data directory and its clock is"
-                    + " behind, so its boot number is too low. Start it again: it then uses a higher number"));
-        } else {
-            raiseGeneration();
-        }
-    }
-
-    /**
-     * Raises the stored boot above the recorded one, because a boot must never be reused. It counts from the next start
-     * on.
-     */
-    private boolean isKnownAsAnother() {
-        ClusterNode known = cluster().node(settings.node());
-        if (known == null || known.storeId().equals(identity.storeId()) || known.boot() < identity.boot()) {
-            return false;
+            return;
         }
         try {
-            identity.raisedAbove(known.boot());
+            BootCheck.whenCaughtUp(settings, identity, image);
+            raiseGeneration();
         } catch (IOException e) {
-            faults.fatal("the boot of this node cannot be written", e);
+            started.completeExceptionally(e);
         }
-        return true;
     }
 
     /**
@@ -281,6 +273,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         @Override
         public Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
             DefinitionsImage before = image.definitions();
+            ClusterNode own = image.node(settings.node());
+            if (own != null && own.boot() == identity.boot() && !next.isMember(own.name())) {
+                removal.forgottenItself();
+            }
             image = next;
             if (!delta.equals(ClusterDelta.NONE)) {
                 listeners.forEach(each -> each.changed(delta, next));
@@ -487,6 +483,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             running.close();
         }
         proposer.close();
+        commits.close();
         reads.close();
         raft.close();
     }

@@ -57,7 +57,7 @@ class RaftLinkTest {
         }
     }
 
-    /** See {@link LeaderAppends#repeatFirstEntry}. */
+    /** See {@link LeaderAppends#repeatVoters}. */
     @Test
     @Timeout(120)
     void aNewLeaderGetsReadyAlthoughTheAnswerToItsFirstEntryIsLost() throws Exception {

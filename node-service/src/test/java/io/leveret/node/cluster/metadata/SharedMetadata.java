@@ -164,6 +164,11 @@ public final class SharedMetadata {
         }
 
         @Override
+        public CompletionStage<?> voteEnded(NodeName forgotten) {
+            return CompletableFuture.completedFuture(true);
+        }
+
+        @Override
         public NodeName localNode() {
             return name;
         }

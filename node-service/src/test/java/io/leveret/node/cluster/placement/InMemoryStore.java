@@ -111,6 +111,11 @@ final class InMemoryStore implements MetadataStore {
     public void addListener(DefinitionsListener listener) {}
 
     @Override
+    public CompletionStage<?> voteEnded(NodeName forgotten) {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
     public NodeName localNode() {
         return Scene.n("A");
     }
