@@ -3,6 +3,7 @@ package io.leveret.node.simulation;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.leveret.node.cluster.replication.core.Seams;
+import io.leveret.node.simulation.SimulatedCluster.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,29 +18,38 @@ class ClusterSimulationTest {
 
     @Test
     void invariantsHoldWhateverFails() {
+        runAll(Role.NONE);
+    }
+
+    @Test
+    void invariantsHoldWhileNodesJoinAndLeave() {
+        runAll(Role.CHANGING);
+    }
+
+    private static void runAll(Role role) {
         Long one = Long.getLong("sim.seed");
         if (one != null) {
-            run(one, true);
+            run(one, true, role);
             return;
         }
         long from = Long.getLong("sim.from", 1);
         long rounds = Long.getLong("sim.rounds", ROUNDS_IN_CI);
         Coverage all = new Coverage();
         for (long seed = from; seed < from + rounds; seed++) {
-            all.add(run(seed, false));
+            all.add(run(seed, false, role));
         }
         System.out.println(rounds + " seeds: " + all);
     }
 
     @Test
     void aPublishThatTwoLeadersAcceptedIsNotDeliveredAfterItsAck() {
-        run(MOVE_TAKEN_BACK_UNHEARD, false);
+        run(MOVE_TAKEN_BACK_UNHEARD, false, Role.NONE);
     }
 
     @SuppressWarnings("IllegalCatch") // the seed must be printed for any failure
-    private static Coverage run(long seed, boolean isTraced) {
+    private static Coverage run(long seed, boolean isTraced, Role role) {
         try {
-            return new SimulatedCluster(seed, new Seams(List.of()), isTraced).run();
+            return new SimulatedCluster(seed, new Seams(List.of()), isTraced, role).run();
         } catch (RuntimeException e) {
             return fail(
                     "seed " + seed + ": " + e.getMessage() + "\nrepeat: mvn -q -Pquick -pl node-service -am test "

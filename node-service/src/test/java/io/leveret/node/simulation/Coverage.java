@@ -13,6 +13,9 @@ final class Coverage {
     int handedOver;
     int inheritedAsNew;
     int lossy;
+    int joins;
+    int leaves;
+    int forgets;
     int crashes;
     int wipes;
     int damages;
@@ -45,6 +48,9 @@ final class Coverage {
         handedOver += other.handedOver;
         inheritedAsNew += other.inheritedAsNew;
         lossy += other.lossy;
+        joins += other.joins;
+        leaves += other.leaves;
+        forgets += other.forgets;
         crashes += other.crashes;
         wipes += other.wipes;
         damages += other.damages;
@@ -70,6 +76,7 @@ final class Coverage {
                 + ", checkpoints "
                 + checkpoints + ", deletes "
                 + deletes + ", merged " + merges + ", shrinks asked " + late + ", purged " + purged
-                + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew;
+                + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew + ", joined " + joins
+                + ", left " + leaves + ", forgotten " + forgets;
     }
 }

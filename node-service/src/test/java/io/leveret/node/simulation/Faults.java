@@ -171,7 +171,8 @@ final class Faults {
             return;
         }
         for (SimulatedNode each : cluster.nodes) {
-            if (placement.replica(each.name) == null) {
+            if (placement.replica(each.name) == null
+                    && cluster.metadata.newest().isMember(each.name)) {
                 cluster.metadata.command(new ClusterCommand.AddReplica(List.of(
                         new ClusterCommand.AddReplica.Step(placement.incarnation(), each.name, placement.version()))));
                 return;
@@ -182,8 +183,7 @@ final class Faults {
     /** The leadership goes back at once. The leader hears of nothing until it leads again. */
     void moveBack(@Nullable QueuePlacement before, @Nullable QueuePlacement after) {
         if (before != null && before.leader() != null && after != null) {
-            SimulatedNode leader =
-                    cluster.nodes.get(SimulatedMetadata.number(cluster.metadata.newest(), before.leader()) - 1);
+            SimulatedNode leader = cluster.node(SimulatedMetadata.number(cluster.metadata.newest(), before.leader()));
             cluster.trace(() -> "BACK to " + leader.number);
             leader.isCutOff = true;
             move(leader);
@@ -195,7 +195,7 @@ final class Faults {
         cluster.trace(() -> "FAULT at a turning point");
         SimulatedNode leader = placement == null || placement.leader() == null
                 ? null
-                : cluster.nodes.get(SimulatedMetadata.number(cluster.metadata.newest(), placement.leader()) - 1);
+                : cluster.node(SimulatedMetadata.number(cluster.metadata.newest(), placement.leader()));
         int kind = cluster.random.nextInt(3);
         if (kind == 0 || leader == null) {
             cluster.nodes.stream().filter(each -> each.isAlive).forEach(SimulatedNode::crash);

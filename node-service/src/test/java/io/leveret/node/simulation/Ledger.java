@@ -96,10 +96,7 @@ final class Ledger {
         this.isDurable = isDurable;
     }
 
-    /**
-     * Whether every replica's journal must tell what became of the id. A purge settles all that is older, also what a
-     * replica still has in memory and its leader does not.
-     */
+    /** Whether every journal must tell what became of the id. A purge settles all that is older, on any replica. */
     boolean isLasting(MessageId id) {
         return messages.containsKey(id)
                 && !transientDuplicates.contains(id)
@@ -463,8 +460,9 @@ final class Ledger {
      * The final check, after all faults.
      *
      * @param placement tells which replicas still have the memory and disk that they had when a message was confirmed
+     * @param isAllKept whether persistent messages must outlive all replicas that had them at first
      */
-    void checkEnd(ReplicaState leader, ReplicaSet placement) {
+    void checkEnd(ReplicaState leader, ReplicaSet placement, boolean isAllKept) {
         confirmed.forEach((message, confirm) -> {
             if (isHeld(message, leader)
                     || acked.contains(message)
@@ -477,7 +475,7 @@ final class Ledger {
                 boolean isThere = now != null
                         && now.generation() == then.generation()
                         && (confirm.isPersistent() || now.boot() == then.boot());
-                if (isThere) {
+                if (isThere || (isAllKept && confirm.isPersistent())) {
                     throw new Violation("I1 confirmed " + (confirm.isPersistent() ? "persistent " : "transient ")
                             + message + " " + ids.get(message) + " is lost; in sync was " + confirm.inSync());
                 }

@@ -3,8 +3,10 @@ package io.leveret.node.simulation;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.Seams;
@@ -79,7 +81,7 @@ final class MemberChecks {
 
     /** The replica on a node, if it has the boot and generation that metadata records. */
     private @Nullable SimulatedReplica intact(ReplicaSet placement, int number) {
-        SimulatedNode node = cluster.nodes.get(number - 1);
+        SimulatedNode node = cluster.node(number);
         ReplicaSet.Replica recorded = placement.replica(number);
         SimulatedReplica replica = node.replica;
         boolean isIntact = replica != null
@@ -166,16 +168,49 @@ final class MemberChecks {
     /** Whether the process that would send the publish again has ended. */
     private boolean isGone(Origin publish) {
         return publish.isDeadLetter()
-                || !cluster.nodes.get(publish.node() - 1).isAlive
-                || cluster.nodes.get(publish.node() - 1).boot != publish.boot();
+                || !cluster.node(publish.node()).isAlive
+                || cluster.node(publish.node()).boot != publish.boot();
+    }
+
+    /** Whether all nodes are in sync, and nothing is in flight. */
+    boolean isAtRest() {
+        ClusterImage image = cluster.metadata.newest();
+        QueuePlacement placement = image.placement(SimulatedCluster.QUEUE);
+        if (placement == null
+                || placement.leader() == null
+                || placement.replicas().size() != cluster.nodes.size()) {
+            return false;
+        }
+        for (Replica each : placement.replicas()) {
+            if (!each.isInSync() || each.isAbandoned()) {
+                return false;
+            }
+        }
+        SimulatedReplica leader = cluster.node(SimulatedMetadata.number(image, placement.leader())).replica;
+        if (leader == null || leader.leader == null || !leader.leader.isQuiet()) {
+            return false;
+        }
+        for (SimulatedNode each : cluster.nodes) {
+            boolean isSame = each.applied == cluster.metadata.last()
+                    && each.isReady
+                    && each.client().unanswered() == 0
+                    && each.replica != null
+                    && each.replica.state.end().equals(leader.state.end())
+                    && each.replica.state.tailEvents() == 0
+                    && (each.replica == leader || each.replica.mirror.isStreaming());
+            if (!isSame) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The final check, when nothing is in flight: all replicas must hold the same. */
     void atRest() {
         ReplicaSet placement = SimulatedMetadata.replicas(cluster.metadata.newest(), SimulatedCluster.QUEUE);
-        SimulatedReplica leader = cluster.nodes.get(placement.leader() - 1).replica;
+        SimulatedReplica leader = cluster.node(placement.leader()).replica;
         cluster.limits.atRest(leader);
-        cluster.ledger(placement.incarnation()).checkEnd(leader.state, placement);
+        cluster.ledger(placement.incarnation()).checkEnd(leader.state, placement, cluster.changes.keepsAll());
         for (SimulatedNode each : cluster.nodes) {
             ofJournal(each);
             compare(each.number, each.replica, leader, true);

@@ -10,10 +10,8 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.MirrorSession;
@@ -67,9 +65,14 @@ final class SimulatedCluster {
     final Seams seams;
     final SimulatedMetadata metadata;
     final SimulatedNetwork network;
+    /** The present nodes. */
     final List<SimulatedNode> nodes = new ArrayList<>();
+    /** By number, with those that have left. */
+    final List<SimulatedNode> allNodes = new ArrayList<>();
+
+    final MemberChanges changes = new MemberChanges(this);
     final Coverage coverage = new Coverage();
-    private final Faults faults = new Faults(this);
+    final Faults faults = new Faults(this);
     final MemberChecks checks = new MemberChecks(this);
     final QueueSettings queueSettings;
     final Limits limits;
@@ -96,9 +99,11 @@ final class SimulatedCluster {
     private boolean isResting;
     private long now;
 
-    /** The role of the queue in dead-lettering. */
+    /** What the run is about, such as the role of the queue in dead-lettering. */
     enum Role {
         NONE,
+        /** Nodes join and leave. */
+        CHANGING,
         /** Other queues share the journals of the nodes. */
         NEIGHBOUR,
         SOURCE,
@@ -139,7 +144,7 @@ final class SimulatedCluster {
         metadata = new SimulatedMetadata(random);
         int drawn = random.nextInt(6) == 0 ? 2 : random.nextInt(5) == 0 ? 4 : 3;
         int count = role == Role.NONE ? drawn : 3;
-        network = new SimulatedNetwork(count);
+        network = new SimulatedNetwork(role == Role.CHANGING ? MemberChanges.NODES_EVER_MAX : count);
         isUncleanAllowed = random.nextBoolean();
         Map<String, Object> length = random.nextInt(3) == 0
                 ? Map.of("x-max-length", 3L)
@@ -158,7 +163,8 @@ final class SimulatedCluster {
         inSyncMin = random.nextInt(6) == 0 ? 2 : 1;
         random.nextInt(); // Unused. RuleMutationTest knows seeds that depend on the number of random draws.
         isAutomatic = random.nextInt(3) != 0;
-        faultRate = List.of(.01, .025, .05).get(random.nextInt(3)) * (hasPlannedMoves ? .4 : 1);
+        faultRate =
+                List.of(.01, .025, .05).get(random.nextInt(3)) * (hasPlannedMoves || role == Role.CHANGING ? .4 : 1);
         metadataRate = random.nextInt(3) == 0 ? .02 : .1;
         isVicious = random.nextInt(3) == 0;
         mirrorDeadline = STEP_NANOS * (random.nextInt(3) == 0 || isVicious ? 500 : 60);
@@ -168,8 +174,20 @@ final class SimulatedCluster {
             network.slowDown(random);
         }
         for (int number = 1; number <= count; number++) {
-            nodes.add(new SimulatedNode(this, number, new NodeName("n" + number)));
+            addNode();
         }
+    }
+
+    SimulatedNode addNode() {
+        int number = allNodes.size() + 1;
+        SimulatedNode added = new SimulatedNode(this, number, new NodeName("n" + number));
+        allNodes.add(added);
+        nodes.add(added);
+        return added;
+    }
+
+    SimulatedNode node(int number) {
+        return allNodes.get(number - 1);
     }
 
     LeaderSettings settings() {
@@ -206,7 +224,7 @@ final class SimulatedCluster {
     }
 
     NodeName name(int number) {
-        return nodes.get(number - 1).name;
+        return node(number).name;
     }
 
     void trace(Supplier<String> line) {
@@ -224,7 +242,7 @@ final class SimulatedCluster {
      */
     Coverage run() {
         build();
-        for (int step = 0; step < STEPS; step++) {
+        for (int step = 0; step < (role == Role.CHANGING ? 3 * STEPS : STEPS); step++) {
             faultyStep();
         }
         rest();
@@ -270,10 +288,11 @@ final class SimulatedCluster {
 
     private void apply(ClusterCommand command) {
         QueuePlacement before = metadata.newest().placement(QUEUE);
-        List<Promotion> promotions = metadata.apply(command);
+        List<Promotion> promotions = changes.admits(command) ? metadata.apply(command) : null;
         if (promotions == null) {
             return;
         }
+        changes.applied(command);
         MemberChecks.ofStaleCommand(command, before);
         othersThen.add(
                 deadLetters == null ? 0 : deadLetters.other(this).metadata.last());
@@ -299,6 +318,9 @@ final class SimulatedCluster {
 
     /** One step, in which faults may happen. */
     void faultyStep() {
+        if (role == Role.CHANGING) {
+            changes.step();
+        }
         if (random.nextDouble() < faultRate) {
             faults.next();
         }
@@ -313,8 +335,8 @@ final class SimulatedCluster {
         double chance = random.nextDouble();
         if (chance < .4) {
             SimulatedNetwork.Packet packet = network.next(random);
-            if (packet != null && nodes.get(packet.to()).isAlive) {
-                nodes.get(packet.to()).received(packet);
+            if (packet != null && node(packet.to() + 1).isAlive) {
+                node(packet.to() + 1).received(packet);
             }
         } else if (chance < .5) {
             ClusterCommand command = chance < .4 + (isResting ? .1 : metadataRate) ? metadata.next() : null;
@@ -362,7 +384,7 @@ final class SimulatedCluster {
             }
             case 10, 11 -> node.runLater();
             case 12 -> {
-                for (SimulatedNode peer : nodes) {
+                for (SimulatedNode peer : allNodes) {
                     node.noticePeer(peer.number);
                 }
             }
@@ -429,6 +451,7 @@ final class SimulatedCluster {
 
     void beginRest() {
         isResting = true;
+        changes.end();
         network.unblockAll();
         for (SimulatedNode each : nodes) {
             each.isCutOff = false;
@@ -455,40 +478,12 @@ final class SimulatedCluster {
     }
 
     boolean isAtRest() {
-        ClusterImage image = metadata.newest();
-        QueuePlacement placement = image.placement(QUEUE);
-        if (placement == null
-                || placement.leader() == null
-                || placement.replicas().size() != nodes.size()) {
-            return false;
-        }
-        for (Replica each : placement.replicas()) {
-            if (!each.isInSync() || each.isAbandoned()) {
-                return false;
-            }
-        }
-        SimulatedReplica leader = nodes.get(SimulatedMetadata.number(image, placement.leader()) - 1).replica;
-        if (leader == null || leader.leader == null || !leader.leader.isQuiet()) {
-            return false;
-        }
-        for (SimulatedNode each : nodes) {
-            boolean isSame = each.applied == metadata.last()
-                    && each.isReady
-                    && each.client().unanswered() == 0
-                    && each.replica != null
-                    && each.replica.state.end().equals(leader.state.end())
-                    && each.replica.state.tailEvents() == 0
-                    && (each.replica == leader || each.replica.mirror.isStreaming());
-            if (!isSame) {
-                return false;
-            }
-        }
-        return true;
+        return checks.isAtRest();
     }
 
     /** The leader at the end of the run. */
     SimulatedReplica leadingReplica() {
         QueuePlacement placement = metadata.newest().placement(QUEUE);
-        return nodes.get(SimulatedMetadata.number(metadata.newest(), placement.leader()) - 1).replica;
+        return node(SimulatedMetadata.number(metadata.newest(), placement.leader())).replica;
     }
 }

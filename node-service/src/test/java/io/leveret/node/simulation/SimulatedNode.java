@@ -111,7 +111,7 @@ final class SimulatedNode {
         if (counterpart != null && counterpart.isAlive) {
             counterpart.crash();
         }
-        for (int other = 0; other < cluster.nodes.size(); other++) {
+        for (int other = 0; other < cluster.allNodes.size(); other++) {
             if (other != index()) {
                 cluster.network.reset(index(), other);
                 cluster.network.notice(index(), other);
