@@ -1,10 +1,11 @@
 package io.leveret.ctl;
 
+import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Commands with which a stopped node enters or leaves a cluster: see docs/clustering.md. */
+/** Commands with which a node enters or leaves a cluster: see docs/clustering.md. */
 final class MemberVerbs {
     private static final String GROUP = "Cluster";
     private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
@@ -84,6 +85,43 @@ final class MemberVerbs {
                         call.print("Deleted queue '" + queue.path("name").asString("") + "' in vhost '"
                                 + queue.path("vhost").asString("") + "', which had no mirror"));
         return answer;
+    }
+
+    /** Asks a running node to forget another one. */
+    static void forget(Call call) {
+        JsonNode nodes = call.client().get("/nodes");
+        String name = call.addressOf(call.argument(0)).node();
+        String path = ControlClient.path("nodes", name);
+        if (call.has("dry-run")) {
+            call.say("Listing what would be lost with node " + name + " ...");
+            printLosses(call, call.client().ask("GET", path + "/only-copies", null));
+            return;
+        }
+        call.say("Removing node " + name + " from the cluster");
+        if (nodes.values().stream()
+                .anyMatch(each -> each.path("name").asString("").equals(name)
+                        && each.path("running").asBoolean(false))) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
+                            + " stop_app' before it can be removed");
+        }
+        printLosses(
+                call,
+                call.client().ask("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "unmirrored"), null));
+    }
+
+    private static void printLosses(Call call, ControlClient.Answer answer) {
+        if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
+        }
+        for (JsonNode queue : ControlClient.accepted(answer).body().path("only_copies")) {
+            boolean isKept = queue.path("kind").asString("").equals("not_in_sync");
+            call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
+                    + queue.path("vhost").asString("")
+                    + (isKept ? "' loses the messages that its other replicas lack" : "' is lost: it has no mirror"));
+        }
     }
 
     private static void changeType(Call call) {

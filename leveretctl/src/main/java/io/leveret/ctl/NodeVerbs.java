@@ -71,8 +71,8 @@ final class NodeVerbs {
                         "forget_cluster_node",
                         CLUSTER,
                         "Removes a node from the cluster",
-                        "[--offline] <existing_cluster_member_node>",
-                        List.of("--offline"),
+                        "[--offline] [--force] [--dry-run] <existing_cluster_member_node>",
+                        List.of("--offline", "--force", "--dry-run"),
                         1,
                         1,
                         NodeVerbs::forget));
@@ -202,21 +202,7 @@ final class NodeVerbs {
         if (call.has("offline")) {
             throw new UsageFailure("Error: this command requires the target node to be stopped.");
         }
-        JsonNode nodes = call.client().get("/nodes");
-        String name = call.addressOf(call.argument(0)).node();
-        call.say("Removing node " + name + " from the cluster");
-        JsonNode node = nodes.values().stream()
-                .filter(each -> each.path("name").asString("").equals(name))
-                .findFirst()
-                .orElseThrow(() -> CtlFailure.error(
-                        CtlFailure.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}"));
-        if (node.path("running").asBoolean(false)) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
-                            + " stop_app' before it can be removed");
-        }
-        ControlClient.accepted(call.client().ask("DELETE", ControlClient.path("nodes", name), null));
+        MemberVerbs.forget(call);
     }
 
     private static void setClusterName(Call call) {

@@ -20,6 +20,7 @@ import io.leveret.node.cluster.discovery.RosterKeeper;
 import io.leveret.node.cluster.membership.HazelcastMembership;
 import io.leveret.node.cluster.membership.MembershipSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
@@ -171,7 +172,7 @@ final class Broker {
                     new MetadataBarrier(this::othersUp, store::applied, store::reach, transport, loops.next());
             store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
-                    store, journal, transport, loops.all(), clock, settings.replication(), false));
+                    store, journal, transport, loops.all(), clock, settings.replication(), config.isWitness()));
             replicas.recover();
             long deadline = config.publishDeadline().toNanos();
             queues = new ClusterQueueDirectory(
@@ -249,9 +250,11 @@ final class Broker {
                 loops.next());
     }
 
-    /** The other nodes of the cluster. */
+    /** The other nodes of the cluster that may have clients. */
     private List<NodeName> others() {
-        return store.cluster().nodes().keySet().stream()
+        return store.cluster().nodes().values().stream()
+                .filter(each -> !each.isWitness())
+                .map(ClusterNode::name)
                 .filter(name -> !name.equals(config.nodeName()))
                 .toList();
     }
@@ -267,10 +270,11 @@ final class Broker {
 
     /** Joins the cluster and starts to serve. Blocks until AMQP listens. */
     void start() throws IOException, InterruptedException, ExecutionException {
-        Path file = config.firstStart().definitions();
+        // The first user and the definitions come from the other nodes, so a witness needs no such settings.
+        Path file = config.isWitness() ? null : config.firstStart().definitions();
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
         SeenProcesses seen = meetCluster();
-        if (!store.cluster().isFormed()) {
+        if (!config.isWitness() && !store.cluster().isFormed()) {
             await(store.propose(config.firstStart().form(definitions, randomness)));
         }
         metrics =
@@ -278,13 +282,22 @@ final class Broker {
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
         config.limits().applyTo(memory, disk);
-        disk.addListener(alarms::diskIsLow);
+        if (!config.isWitness()) {
+            // An alarm blocks the publishers of all nodes, which would not help a witness.
+            disk.addListener(alarms::diskIsLow);
+            memory.addListener(alarms::memoryIsHigh);
+        }
         disk.start(faults);
-        memory.addListener(alarms::memoryIsHigh);
         memory.start(faults);
         diskDeadline.addListener(hangingDisk);
         diskDeadline.start(faults);
         open(data.startProbe(diskDeadline, faults));
+        if (config.isWitness()) {
+            LOG.info(
+                    "{} is a witness: it votes. Settings for clients, definitions and shovels have no effect here",
+                    config.nodeName());
+            return;
+        }
         if (definitions != null) {
             definitions.load(control);
         }
@@ -333,6 +346,11 @@ final class Broker {
     }
 
     private void startReplicas(SeenProcesses seen) throws IOException, InterruptedException, ExecutionException {
+        if (config.isWitness() && store.cluster().load(config.nodeName()).replicas() > 0) {
+            throw new IOException(
+                    "LEVERET_ROLE: " + config.nodeName()
+                            + " holds queues, so it cannot become a witness. Start it as before and reset it, or let the cluster forget it");
+        }
         replicas.deliveredAtStop().takeFrom(data.path());
         await(replicas.start());
         PlacementController placement = open(new PlacementController(

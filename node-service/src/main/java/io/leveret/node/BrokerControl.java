@@ -135,6 +135,9 @@ final class BrokerControl {
                     .listeners()
                     .forEach(each -> listeners.add(new ListenerView(node, "amqp/ssl", address(each), each.getPort())));
         }
+        if (config.isWitness()) {
+            listeners.clear();
+        }
         listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
         listeners.add(new ListenerView(node, "http", inner, config.self().controlPort()));
         for (MetricsEndpoint each : config.metrics()) {

@@ -1,8 +1,10 @@
 package io.leveret.node;
 
 import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.ClusterSearch;
 import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.discovery.OwnerFile;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.metadata.MetadataFolder;
@@ -44,6 +46,7 @@ final class ClusterEntry {
     private final Randomness randomness;
     private final BooleanSupplier isStopAsked;
     private volatile @Nullable ClusterSearch search;
+    private volatile boolean isLookingForTwin;
     private @Nullable Greetings greetings;
     private String lastLogged = "";
 
@@ -69,6 +72,9 @@ final class ClusterEntry {
 
     /** See {@link io.leveret.node.control.MemberControl#greeting}. */
     Greeting greeting() throws IOException {
+        if (isLookingForTwin) {
+            throw new IllegalStateException(config.nodeName() + " is starting");
+        }
         ClusterSearch running = search;
         if (running != null) {
             return running.greeting();
@@ -80,9 +86,77 @@ final class ClusterEntry {
 
     /** Returns when the node belongs to a cluster. That may take until other nodes have started. */
     void find() throws IOException {
-        if (stored().isPresent()) {
+        stored().ifPresent(this::warnIfSettingsLeadElsewhere);
+        if (stored().isEmpty()) {
+            findFirst();
+        }
+        claim();
+    }
+
+    private void warnIfSettingsLeadElsewhere(Roster roster) {
+        List<NodeName> listed = config.members().stream()
+                .map(MemberAddress::name)
+                .filter(each -> !each.equals(config.nodeName()))
+                .toList();
+        boolean isElsewhere = listed.isEmpty()
+                ? config.discovery().namesOthers() && roster.members().size() == 1
+                : listed.stream().noneMatch(roster::has);
+        if (isElsewhere) {
+            LOG.warn(
+                    "the settings name other nodes, but the data of this node belongs to the cluster of {}, and it stays there. To move it, use join_cluster, which deletes its data",
+                    roster.members().stream().map(MemberAddress::name).toList());
+        }
+    }
+
+    /**
+     * Notes this node as the owner of the data folder.
+     *
+     * @throws IOException when the folder is that of another node, or a copy whose original runs
+     */
+    void claim() throws IOException {
+        OwnerFile owners = new OwnerFile(config.data());
+        OwnerFile.Owner self = new OwnerFile.Owner(
+                config.nodeName(),
+                config.clusterInterface() + ":" + config.self().controlPort());
+        OwnerFile.Owner last = owners.read().orElse(null);
+        Roster roster = stored().orElseThrow();
+        if (last != null && !last.node().equals(self.node())) {
+            throw new IOException("the data in " + config.data() + " does not belong to " + self.node() + ", but to "
+                    + last.node() + ". Give the node its former name, or an empty data folder");
+        }
+        if (self.equals(last) || !roster.has(self.node())) {
             return;
         }
+        if (last != null && hasTwin(roster)) {
+            throw new IOException(
+                    "the data in " + config.data() + " is a copy: " + self.node()
+                            + " runs already. Give this node another name and an empty data folder, or stop the other one for good");
+        }
+        owners.write(self);
+    }
+
+    /**
+     * Whether another process answers under this node's name. The other members look, because on a cloned machine the host
+     * name leads to the clone.
+     */
+    private boolean hasTwin(Roster roster) {
+        isLookingForTwin = true;
+        try {
+            List<CompletableFuture<Boolean>> answers = roster.members().stream()
+                    .filter(each -> !each.name().equals(config.nodeName()))
+                    .map(each -> greetings()
+                            .askThrough(each.control(), config.nodeName())
+                            .handle((answer, failure) -> failure == null
+                                    && answer.node().equals(config.nodeName())
+                                    && roster.clusterId().equals(answer.clusterId())))
+                    .toList();
+            return answers.stream().anyMatch(CompletableFuture::join);
+        } finally {
+            isLookingForTwin = false;
+        }
+    }
+
+    private void findFirst() throws IOException {
         String contact = config.discovery().contact();
         try {
             Roster found = contact == null ? search() : clusterOf(contact, Duration.ofNanos(Long.MAX_VALUE));
@@ -200,7 +274,7 @@ final class ClusterEntry {
     private List<Greeting> ask(Set<String> addresses, List<String> problems) {
         List<Greeting> answers = new ArrayList<>();
         for (CompletableFuture<Greeting> each :
-                addresses.stream().map(this::ask).toList()) {
+                addresses.stream().map(address -> greetings().ask(address)).toList()) {
             try {
                 answers.add(each.join());
             } catch (CompletionException e) {
@@ -212,11 +286,11 @@ final class ClusterEntry {
     }
 
     /** Most starts ask nobody, and need no HTTP client. */
-    private CompletableFuture<Greeting> ask(String control) {
+    private Greetings greetings() {
         if (greetings == null) {
             greetings = new Greetings(config.secret(), clock, randomness);
         }
-        return greetings.ask(control);
+        return greetings;
     }
 
     private void pause(List<String> problems) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a node from environment variables. The names are the same in {@code bin/leveret}, in compose files
  * and in containers. {@code docs/configuration.md} describes each.
  *
+ * @param isWitness the node votes, and has neither queues nor clients
  * @param members the nodes that a new node looks for, including itself
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
  * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeConfig(
         NodeName nodeName,
+        boolean isWitness,
         Path data,
         String secret,
         List<MemberAddress> members,
@@ -76,6 +78,7 @@ public record NodeConfig(
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
         return new NodeConfig(
                 name,
+                isWitness(settings),
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
                 members,
@@ -96,6 +99,17 @@ public record NodeConfig(
                 FirstStart.read(settings, name.value()),
                 TlsSettings.read(settings),
                 standby(settings, members.get(0), isAlone));
+    }
+
+    private static boolean isWitness(EnvironmentSettings settings) {
+        String role = settings.text("LEVERET_ROLE", "broker");
+        if (!role.equals("broker") && !role.equals("witness")) {
+            throw new ConfigException("LEVERET_ROLE: '" + role + "' is neither broker nor witness");
+        }
+        if (role.equals("witness") && settings.flag("LEVERET_STANDBY")) {
+            throw new ConfigException("LEVERET_STANDBY: a witness has no queues that a standby could take over");
+        }
+        return role.equals("witness");
     }
 
     private static @Nullable StandbySettings standby(

@@ -278,6 +278,7 @@ final class NodeProcess implements NodeControl, MemberControl {
     }
 
     private List<QueueName> leave() throws IOException, InterruptedException {
+        withFolder(entry::claim);
         Broker leaving = new Broker(config, ownData, faults, version, tls, isPaused -> {});
         state.leaving();
         broker = leaving;

@@ -21,7 +21,10 @@ import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.ControlServer;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /** Whole nodes with their control APIs, in this process. */
 @Timeout(300)
@@ -53,7 +57,7 @@ class ClusteringTest {
 
     private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
     private final List<Node> nodes = new ArrayList<>();
-    private final Iterator<Integer> ports = FreePorts.choose(15).iterator();
+    private final Iterator<Integer> ports = FreePorts.choose(20).iterator();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     private final class Node {
@@ -73,7 +77,7 @@ class ClusteringTest {
                     "LEVERET_INITIAL_MEMBERS",
                     address + Stream.of(listed).map(each -> "," + each.address).collect(Collectors.joining()));
             environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
-            environment.put("LEVERET_DATA", folder.resolve(name).toString());
+            environment.putIfAbsent("LEVERET_DATA", folder.resolve(name).toString());
             process = newProcess();
             server = new ControlServer(
                     new InetSocketAddress(address.host(), address.controlPort()),
@@ -105,6 +109,10 @@ class ClusteringTest {
                         .map(each -> each.name().value())
                         .containsExactly(names);
             });
+        }
+
+        HttpResponse<String> ask(String method, String path, String body) throws Exception {
+            return SignedRequests.send(address, method, "/control" + path, body, "");
         }
 
         Connection connect() throws Exception {
@@ -231,6 +239,71 @@ class ClusteringTest {
         b.store().propose(new ClusterCommand.ForgetNode(c.address.name()));
         b.awaitMembers("a", "b");
         assertThat(c.process.reset(false)).isEmpty();
+    }
+
+    @Test
+    void aWitnessKeepsOneOfTwoNodesGoingAndTheOtherIsForgottenOnlyWithConsent() throws Exception {
+        Node witness = new Node("w", Map.of("LEVERET_ROLE", "witness", "LEVERET_DISK_FREE_LIMIT", "1000000GB"));
+        Node a = new Node("a", Map.of(), witness);
+        Node b = new Node("b", Map.of(), witness);
+        atOnce(NodeProcess::startBroker, witness, a, b);
+        await().until(() -> a.store().isRaftLeader() || b.store().isRaftLeader());
+        assertThatThrownBy(witness::connect).isInstanceOf(ConnectException.class);
+        b.fill("lonely");
+        b.fill("ha.early");
+        a.ask("PUT", "/policies/%2F/ha", "{'pattern':'^ha','definition':{'ha-mode':'all'}}");
+        b.fill("ha.orders");
+        await().until(() -> a.store().cluster().load(a.address.name()).replicas() == 2);
+        assertThat(a.store().cluster().load(witness.address.name()).replicas()).isZero();
+
+        b.process.stopBroker();
+        a.expectAll("ha.orders");
+        b.environment.put("LEVERET_ROLE", "witness");
+        assertThatThrownBy(b.newProcess()::startBroker).hasMessageContaining("holds queues");
+
+        assertThat(a.ask("DELETE", "/nodes/b", "").body()).contains("not forgotten", "lonely", "ha.early");
+        assertThat(a.ask("DELETE", "/nodes/b?lose=unmirrored", "").body())
+                .contains("not forgotten", "ha.early")
+                .doesNotContain("lonely");
+        assertThat(a.ask("DELETE", "/nodes/b?lose=anything", "").body())
+                .contains("only_copies", "lonely", "ha.early")
+                .doesNotContain("ha.orders");
+        assertThat(a.store().voters()).hasSize(2);
+
+        a.store()
+                .propose(new ClusterCommand.PutAddress(MemberAddress.parse("never-up=nowhere.invalid"), List.of()))
+                .toCompletableFuture()
+                .get();
+        assertThat(a.ask("DELETE", "/nodes/never-up", "").statusCode()).isEqualTo(200);
+        a.awaitMembers("a", "w");
+    }
+
+    @Test
+    void aCopyOfADataFolderDoesNotTakeThePlaceOfItsNode() throws Exception {
+        Node a = new Node("a", Map.of());
+        Node b = new Node("b", Map.of(), a);
+        Node c = new Node("c", Map.of(), a);
+        atOnce(NodeProcess::startBroker, a, b, c);
+        c.fill("orders");
+        c.process.stopBroker();
+        Path copy = folder.resolve("copy");
+        FileSystemUtils.copyRecursively(folder.resolve("c"), copy);
+        c.process.startBroker();
+
+        Node clone = new Node("c", Map.of("LEVERET_DATA", copy.toString()));
+        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("c runs already");
+        b.environment.put("LEVERET_DATA", copy.toString());
+        assertThatThrownBy(b.newProcess()::startBroker).hasMessageContaining("does not belong to b, but to c");
+
+        c.process.stopBroker();
+        c.server.close();
+        nodes.remove(c);
+        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("an old copy");
+        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("an old copy");
+
+        Files.delete(copy.resolve("metadata/outdated"));
+        clone.process.startBroker();
+        a.expectAll("orders");
     }
 
     @Test

@@ -11,17 +11,11 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import io.leveret.model.control.ControlSignature;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,7 +36,6 @@ class UpkeepTest {
     private static final int MESSAGES = 600;
     private static final String MAINTENANCE = "/node/maintenance";
     private static final String CRITICAL = "/health/checks/node-is-mirror-sync-critical";
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
     @TempDir
@@ -77,21 +70,7 @@ class UpkeepTest {
         }
 
         HttpResponse<String> send(String method, String target, String body, String user) throws Exception {
-            String millis = Long.toString(System.currentTimeMillis());
-            String nonce = UUID.randomUUID().toString();
-            byte[] bytes = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-            String signature = new ControlSignature(ControlFixture.SECRET)
-                    .sign(new ControlSignature.Request(method, target, user, millis, nonce), bytes);
-            return HTTP.send(
-                    HttpRequest.newBuilder(URI.create("http://" + address.control() + target))
-                            .method(method, HttpRequest.BodyPublishers.ofByteArray(bytes))
-                            .header(ControlSignature.TIME_HEADER, millis)
-                            .header(ControlSignature.NONCE_HEADER, nonce)
-                            .header(ControlSignature.USER_HEADER, user)
-                            .header(ControlSignature.BODY_HEADER, ControlSignature.digest(bytes))
-                            .header(ControlSignature.SIGNATURE_HEADER, signature)
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
+            return SignedRequests.send(address, method, target, body, user);
         }
 
         JsonNode ask(String method, String path, String body) throws Exception {

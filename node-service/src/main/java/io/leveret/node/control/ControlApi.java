@@ -27,6 +27,7 @@ public final class ControlApi {
         Routes routes = new Routes();
 
         new NodeResource(resources).addTo(routes);
+        new ForgetResource(resources).addTo(routes);
         new OverviewResource(resources).addTo(routes);
         new HealthResource(resources, clock).addTo(routes);
         new ConnectionResource(resources).addTo(routes);

@@ -7,6 +7,8 @@ import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServletResponse;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +25,11 @@ public final class Greetings {
 
     /** @param secret signs the questions */
     public Greetings(String secret, NodeClock clock, Randomness randomness) {
-        peers = new PeerControl(new ControlSignature(secret), clock, randomness);
+        this(new PeerControl(new ControlSignature(secret), clock, randomness));
+    }
+
+    Greetings(PeerControl peers) {
+        this.peers = peers;
     }
 
     /** A greeting as JSON. */
@@ -43,8 +49,17 @@ public final class Greetings {
      * @param control as host:port
      */
     public CompletableFuture<Greeting> ask(String control) {
+        return ask(control, "");
+    }
+
+    /** As {@link #ask}, but that node asks a member of its cluster, at the address that it knows. */
+    public CompletableFuture<Greeting> askThrough(String control, NodeName member) {
+        return ask(control, "?of=" + URLEncoder.encode(member.value(), StandardCharsets.UTF_8));
+    }
+
+    private CompletableFuture<Greeting> ask(String control, String query) {
         return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> peers.ask(address, "GET", "/" + PATH, new byte[0]))
+                .thenCompose(address -> peers.ask(address, "GET", "/" + PATH + query, new byte[0]))
                 .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
                 .handle((answer, failure) -> {
                     if (failure != null) {

@@ -1,7 +1,9 @@
 package io.leveret.node.control;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.control.ClusterView.Selection;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +60,19 @@ final class NodeResource {
     }
 
     private Answer greet(ControlRequest request) {
-        return answered(
-                () -> Answer.of(Greetings.Body.of(resources.node().member().greeting())));
+        String member = request.query().get("of");
+        return answered(() -> {
+            Greeting own = resources.node().member().greeting();
+            return Answer.of(Greetings.Body.of(member == null ? own : greetingOf(member, own.members())));
+        });
+    }
+
+    private Greeting greetingOf(String member, List<MemberAddress> members) {
+        MemberAddress address = members.stream()
+                .filter(each -> each.name().value().equals(member))
+                .findFirst()
+                .orElseThrow(ControlRefusal::notFound);
+        return Await.result(resources.greetings().ask(address.control()));
     }
 
     private Answer reset(boolean isForced) {

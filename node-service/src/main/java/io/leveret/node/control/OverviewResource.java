@@ -7,7 +7,6 @@ import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.OverviewView;
-import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -52,7 +51,6 @@ final class OverviewResource {
         routes.add("GET", "overview", this::overview)
                 .add("GET", "nodes", request -> Answer.of(nodes(request)))
                 .add("GET", "nodes/{}", this::node)
-                .add("DELETE", "nodes/{}", this::forget)
                 .add("GET", "feature-flags", request -> Answer.of(FEATURES));
     }
 
@@ -194,18 +192,5 @@ final class OverviewResource {
                 .filter(node -> node.name().equals(request.part(0)))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound));
-    }
-
-    private Answer forget(ControlRequest request) {
-        NodeName node = new NodeName(request.part(0));
-        ClusterImage image = resources.cluster().image();
-        if (image.node(node) == null) {
-            throw ControlRefusal.notFound();
-        }
-        if (image.isLive(node)) {
-            throw ControlRefusal.badRequest("the node is running");
-        }
-        Await.outcome(resources.writable().store().propose(new ClusterCommand.ForgetNode(node)));
-        return Answer.done();
     }
 }

@@ -20,6 +20,10 @@ final class Resources {
         this.peers = peers;
     }
 
+    Greetings greetings() {
+        return new Greetings(peers);
+    }
+
     NodeControl node() {
         return node;
     }
