@@ -94,6 +94,16 @@ class ContainersIT {
     }
 
     @Test
+    void twoNodesWithAWitnessLoseOne() throws Exception {
+        try (ComposeProject project = ComposeProject.ours(engine, "docker-compose.yml")) {
+            project.add(Cluster.HOME.resolve("deploy/compose/witness.yml"));
+            fill(project, 1);
+            project.compose("kill", project.leader());
+            project.assertAllMessagesAreThere();
+        }
+    }
+
+    @Test
     void everyQueryOfTheDashboardReturnsSeries() throws Exception {
         List<String> queries = JsonMapper.shared()
                 .readTree(Cluster.HOME.resolve("deploy/grafana/leveret.json"))
@@ -128,11 +138,15 @@ class ContainersIT {
     }
 
     private static void fill(ComposeProject project) throws Exception {
+        fill(project, 2);
+    }
+
+    private static void fill(ComposeProject project, int mirrors) throws Exception {
         project.compose("up", "--detach");
         project.awaitNodes(3);
         project.mirrorEverywhere();
         project.publish();
-        project.awaitMirrors(2);
+        project.awaitMirrors(mirrors);
         engine.tell("three nodes in sync");
     }
 
