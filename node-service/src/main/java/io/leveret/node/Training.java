@@ -66,7 +66,7 @@ public final class Training {
         Runtime.getRuntime().halt(status);
     }
 
-    /** Lets Java compile the path of a message before clients come. A failure only costs that. */
+    /** Lets Java compile the path of a message before clients come. A failure only costs that, but a fatal fault, such as a failed fsync, halts the process. */
     @SuppressWarnings("IllegalCatch") // the node can serve without it
     static void warmUp(int messages) {
         LOG.info("warming up with {} messages", messages);

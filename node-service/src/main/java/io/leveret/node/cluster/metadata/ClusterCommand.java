@@ -13,6 +13,11 @@ import java.util.UUID;
  * none fits.
  */
 public sealed interface ClusterCommand {
+    /** Whether confirms wait until other nodes know this command, so that they should not wait for Raft's next heartbeat. */
+    default boolean holdsUpConfirms() {
+        return this instanceof Move || this instanceof NodeLeaving || this instanceof NodeDown;
+    }
+
     /** A change of definitions that places no queue. {@link Declare} declares queues. */
     record Define(DefinitionChange change) implements ClusterCommand {}
 

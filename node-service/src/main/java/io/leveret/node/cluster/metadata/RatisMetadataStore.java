@@ -347,7 +347,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public CompletionStage<Outcome> propose(ClusterCommand command) {
-        return propose(command, BY_ITSELF);
+        CompletionStage<Outcome> answer = propose(command, BY_ITSELF);
+        if (command.holdsUpConfirms()) {
+            answer.thenRun(knownEverywhere::get);
+        }
+        return answer;
     }
 
     private CompletionStage<Outcome> propose(ClusterCommand command, String author) {

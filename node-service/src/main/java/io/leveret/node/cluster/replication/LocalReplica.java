@@ -174,6 +174,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         isLeading = true;
         started.start();
         started.pause(parts.context().isPaused());
+        if (former != null) {
+            former.passEarlyHellos(started.core());
+        }
     }
 
     private void stopLeading(Leadership ended) {
@@ -291,12 +294,10 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         if (!useLink(link, node)) {
             return;
         }
-        if (message instanceof ReplicaMessage.ToLeader toLeader) {
-            if (leadership != null) {
-                leadership.core().received(node, toLeader);
-            }
-        } else if (mirroring != null && message instanceof ReplicaMessage.ToMirror toMirror) {
-            mirroring.received(node, toMirror);
+        if (leadership != null && message instanceof ReplicaMessage.ToLeader toLeader) {
+            leadership.core().received(node, toLeader);
+        } else if (mirroring != null) {
+            mirroring.received(node, message);
         }
         parts.batchEnd().plan();
     }
@@ -328,7 +329,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             leadership.disconnected(node);
         }
         if (mirroring != null) {
-            mirroring.core().disconnected(node);
+            mirroring.disconnected(node);
         }
         parts.batchEnd().plan();
     }

@@ -53,7 +53,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterFixture implements AutoCloseable {
     static final VhostName VHOST = new VhostName("/");
-    private static final long TICK_MILLIS = 20;
     private static final long FAULT_PAUSE_MILLIS = 100;
 
     final SharedMetadata metadata = new SharedMetadata();
@@ -62,6 +61,7 @@ final class ClusterFixture implements AutoCloseable {
     private final Path folder;
     private final JournalSettings journalSettings;
     private final long bodyBytesMax;
+    long tickMillis = 20;
     long publishDeadlineMillis = 20_000;
     long mirrorDeadlineMillis = 30_000;
 
@@ -164,7 +164,7 @@ final class ClusterFixture implements AutoCloseable {
                     new ReplicationSettings(
                             TimeUnit.MILLISECONDS.toNanos(mirrorDeadlineMillis),
                             bodyBytesMax,
-                            TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS),
+                            TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS)),
                     false));
             replicas.recover();

@@ -9,6 +9,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.runtime.HeldTimers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,36 @@ class PlannedMoveClusterTest {
                     cluster.node("a").subscriber("q", 0).acking().start(0);
             await().untilAsserted(() -> assertThat(others.bodies()).isEqualTo(bodies(11, 100)));
             assertThat(others.deliveries).noneMatch(TestSubscriber.Delivery::isRedelivered);
+        }
+    }
+
+    @Test
+    void aMirrorNeedNotRepeatAHelloThatCameBeforeItsLeaderKnewOfTheMove() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+            cluster.kill("a");
+            cluster.tickMillis = TimeUnit.HOURS.toMillis(1);
+            cluster.start("a");
+            cluster.declare("q", "a", "b");
+            TestPublisher publisher = cluster.node("a").publisher("q", 0);
+            publisher.publish(1, "m", true);
+            await().until(() -> publisher.confirmed.size() == 1);
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            cluster.node("b").hearNothingUntil(told);
+            QueuePlacement before = cluster.placement("q");
+
+            cluster.metadata.apply(new ClusterCommand.Move(List.of(new ClusterCommand.Move.Step(
+                    before.incarnation(), new NodeName("b"), before.epoch(), before.version()))));
+            await().until(() -> cluster.node("a")
+                            .replicas
+                            .status(before.queue())
+                            .toCompletableFuture()
+                            .get()
+                    == null);
+            told.complete(true);
+
+            publisher.publish(1, "m", true);
+            await().until(() -> publisher.confirmed.size() == 2);
+            assertThat(cluster.placement("q").inSync()).hasSize(2);
         }
     }
 
