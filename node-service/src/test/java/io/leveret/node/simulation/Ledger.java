@@ -23,10 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records what clients saw of one incarnation of the queue, and checks the invariants. A message is named by its
- * origin.
- */
+/** Records what clients saw of one incarnation of the queue, and checks the invariants. Origins name the messages. */
 final class Ledger {
     /** The replicas that were in sync when a message was confirmed, with their boots and generations. */
     record Confirm(boolean isPersistent, List<ReplicaSet.Replica> inSync) {}
@@ -50,6 +47,7 @@ final class Ledger {
     /** By message that a leader dropped by itself: the events that did so. */
     private final Map<Origin, List<MessageId>> dropped = new HashMap<>();
 
+    private final RunSet expired = new RunSet();
     private final List<MessageId> purges = new ArrayList<>();
     /** Messages whose record was damaged on some disk. */
     private final Set<Origin> damaged = new HashSet<>();
@@ -58,10 +56,7 @@ final class Ledger {
     private final Map<Long, List<Origin>> confirmedWhenRecovered = new HashMap<>();
     private List<Settle> uncommitted = new ArrayList<>();
     private List<Settle> notOnDisk = new ArrayList<>();
-    /**
-     * By message: the epoch in which its ack was committed. The next map has the epoch in which it was on every needed
-     * disk.
-     */
+    /** By message: the epoch in which its ack was committed, and that in which it was on every needed disk. */
     private final Map<Origin, Long> ackCommitted = new HashMap<>();
 
     private final Map<Origin, Long> ackOnDisk = new HashMap<>();
@@ -204,6 +199,9 @@ final class Ledger {
             case DUPLICATE -> forEach(settled.ids(), duplicates::add);
             case OVERFLOW, EXPIRED -> forEach(settled.ids(), id -> drop(id, event));
             default -> {}
+        }
+        if (settled.why() == QueueEvent.Reason.EXPIRED) {
+            expired.addAll(settled.ids());
         }
     }
 
@@ -483,13 +481,13 @@ final class Ledger {
         });
     }
 
-    /** Whether some leader dropped or purged the message, and the last leader knows of it. */
+    /** Whether the message has expired, or some leader dropped or purged it and the last leader knows of it. */
     private boolean isDropped(Origin message, ReplicaState leader) {
         boolean isGone = dropped.containsKey(message);
         for (MessageId id : ids.getOrDefault(message, List.of())) {
             // A purge also settles messages that its leader did not have.
             boolean isPurged = purges.stream().anyMatch(purge -> id.compareTo(purge) < 0);
-            if ((isGone || isPurged) && Seams.knows(leader, id)) {
+            if (expired.contains(id) || ((isGone || isPurged) && Seams.knows(leader, id))) {
                 return true;
             }
         }

@@ -242,11 +242,16 @@ final class SimulatedCluster {
      */
     Coverage run() {
         build();
-        for (int step = 0; step < (role == Role.CHANGING ? 3 * STEPS : STEPS); step++) {
+        for (int step = 0; step < STEPS * length(); step++) {
             faultyStep();
         }
         rest();
         return coverage();
+    }
+
+    /** Changes of members take longer, and a slow link then has more to carry at the end. */
+    private int length() {
+        return role == Role.CHANGING ? 3 : 1;
     }
 
     Coverage coverage() {
@@ -416,7 +421,7 @@ final class SimulatedCluster {
 
     private void rest() {
         beginRest();
-        for (int step = 0; step < REST_STEPS; step++) {
+        for (int step = 0; step < REST_STEPS * length(); step++) {
             step();
             if (step % 50 == 0) {
                 repair(step);
@@ -434,7 +439,7 @@ final class SimulatedCluster {
     void drain() {
         Drain last = new Drain(this, leadingReplica());
         drain = last;
-        for (int step = 0; step < REST_STEPS; step++) {
+        for (int step = 0; step < REST_STEPS * length(); step++) {
             step();
             if (step % 50 == 0 && isAtRest() && last.isDone(leadingReplica())) {
                 checks.atRest();

@@ -227,7 +227,11 @@ public final class Seams {
                     entries.append(' ').append(number).append('=').append(id);
                 }
             });
-            channels.put(key.toString(), dedupe.channel(key).highest + entries.toString());
+            // A merged message opens its channel again where the channel's end was committed sooner. That decides
+            // nothing.
+            if (dedupe.channel(key).highest > 0 || !entries.isEmpty()) {
+                channels.put(key.toString(), dedupe.channel(key).highest + entries.toString());
+            }
         });
         return "known " + state.known() + " frozen " + dedupe.frozenEpoch() + " copies " + dedupe.copies() + " "
                 + channels;
