@@ -404,6 +404,17 @@ class PagesTest extends AdminTest {
     }
 
     @Test
+    void aClusterOfTwoIsToldToAddAWitness() throws Exception {
+        logIn("guest", "pw");
+        assertThat(get("/").body()).doesNotContain("stops when either does");
+        NODE.shows("/nodes", List.of(Samples.node(Samples.N1, true), Samples.node(Samples.N2, true)));
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(
+                                List.of(get("/").body(), get("/cluster").body()))
+                        .allMatch(page -> page.contains("stops when either does")));
+    }
+
+    @Test
     void everyPageShowsAlarms() throws Exception {
         logIn("guest", "pw");
         NODE.shows("/nodes", List.of(Samples.alarmed(Samples.N1)));

@@ -46,10 +46,14 @@ final class MemberVerbs {
 
     /** Fails in the words of RabbitMQ while the broker runs. */
     static void requireStopped(Call call) {
-        if (!call.client().get("/node/process").path("state").asString("").equals("stopped")) {
+        if (!isStopped(call)) {
             throw new UsageFailure("Error: this command requires the 'rabbit' app to be stopped on the target node. "
                     + "Stop it with '%s stop_app'.");
         }
+    }
+
+    private static boolean isStopped(Call call) {
+        return call.client().get("/node/process").path("state").asString("").equals("stopped");
     }
 
     private static void join(Call call) {
@@ -89,9 +93,14 @@ final class MemberVerbs {
 
     /** Asks a running node to forget another one. */
     static void forget(Call call) {
-        JsonNode nodes = call.client().get("/nodes");
+        boolean isOffline = call.has("offline");
+        if (isOffline && !isStopped(call)) {
+            throw new UsageFailure("Error: this command requires the target node to be stopped.");
+        }
+        JsonNode nodes = isOffline ? Texts.NODES.arrayNode() : call.client().get("/nodes");
         String name = call.addressOf(call.argument(0)).node();
-        String path = ControlClient.path("nodes", name);
+        String path =
+                isOffline ? ControlClient.path("node", "process", "members", name) : ControlClient.path("nodes", name);
         if (call.has("dry-run")) {
             call.say("Listing what would be lost with node " + name + " ...");
             printLosses(call, call.client().ask("GET", path + "/only-copies", null));

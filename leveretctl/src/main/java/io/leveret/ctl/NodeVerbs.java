@@ -3,6 +3,7 @@ package io.leveret.ctl;
 import io.leveret.ctl.ControlClient.Answer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for nodes and for the whole cluster. */
@@ -67,6 +68,11 @@ final class NodeVerbs {
                         CLUSTER,
                         "Forces node to start even if it cannot contact any of its previously known peers",
                         NodeVerbs::forceBoot),
+                Verb.plain(
+                        "force_boot_report",
+                        CLUSTER,
+                        "Lists what came back, may come twice or was abandoned on this node after a force_boot",
+                        NodeVerbs::forceBootReport),
                 new Verb(
                         "forget_cluster_node",
                         CLUSTER,
@@ -75,7 +81,7 @@ final class NodeVerbs {
                         List.of("--offline", "--force", "--dry-run"),
                         1,
                         1,
-                        NodeVerbs::forget));
+                        MemberVerbs::forget));
     }
 
     static List<Verb> settings() {
@@ -198,11 +204,13 @@ final class NodeVerbs {
         ControlClient.accepted(call.client().ask("POST", "/node/process/force_boot", null));
     }
 
-    private static void forget(Call call) {
-        if (call.has("offline")) {
-            throw new UsageFailure("Error: this command requires the target node to be stopped.");
-        }
-        MemberVerbs.forget(call);
+    private static void forceBootReport(Call call) {
+        JsonNode lines = call.client().get("/node/process/force_boot");
+        call.say("Listing what became of the queues of " + call.node() + " after force_boot ...");
+        List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
+        Listing listing = new Listing(call, columns);
+        lines.forEach(line -> listing.add(columns.stream().collect(Collectors.toMap(each -> each, line::path))));
+        listing.printStream();
     }
 
     private static void setClusterName(Call call) {

@@ -26,4 +26,24 @@ class MemberVerbsTest extends CtlTest {
         assertThat(run.out()).contains("with rabbit@mq2", "ram has no effect", "Deleted queue 'q' in vhost '/'");
         assertThat(requests).contains("POST /node/process/join_cluster {\"control\":\"mq2:15681\"}");
     }
+
+    @Test
+    void onlyAStoppedNodeForgetsAnotherOffline() {
+        answers.put("GET /node/process", "200 {\"state\":\"paused\"}");
+        assertThat(run("forget_cluster_node", "--offline", "rabbit@mq2").status())
+                .isEqualTo(64);
+        assertThat(requests).noneMatch(each -> each.startsWith("DELETE"));
+        answers.put("GET /node/process", "200 {\"state\":\"stopped\"}");
+        run("forget_cluster_node", "--offline", "rabbit@mq2");
+        assertThat(requests).anyMatch(each -> each.startsWith("DELETE /node/process/members/rabbit"));
+    }
+
+    @Test
+    void theReportOfAForcedStartHasALineForEachQueue() {
+        answers.put(
+                "GET /node/process/force_boot",
+                "200 [{\"vhost\":\"/\",\"name\":\"q\",\"outcome\":\"merged\","
+                        + "\"held\":5,\"came_back\":3,\"may_come_twice\":3,\"abandoned\":0}]");
+        assertThat(run("force_boot_report").out()).contains("/\tq\tmerged\t5\t3\t3\t0");
+    }
 }

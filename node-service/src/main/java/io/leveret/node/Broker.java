@@ -138,6 +138,7 @@ final class Broker {
     private final ClusterPlanner planner = new ClusterPlanner();
     private final NodeIdentity identity;
     private final EventLoops loops;
+    private final ForceBootWatch forceBoots;
     private volatile @Nullable BrokerMetrics metrics;
     /**
      * @param data released when this broker is closed, or when this constructor fails
@@ -173,7 +174,7 @@ final class Broker {
             store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, settings.replication(), config.isWitness()));
-            replicas.recover();
+            forceBoots = recoverReplicas();
             long deadline = config.publishDeadline().toNanos();
             queues = new ClusterQueueDirectory(
                     new ClusterQueueDirectory.Dependencies(store, replicas, transport, loops.next(), clock, deadline));
@@ -216,6 +217,17 @@ final class Broker {
         store.reportOwnChanges(new DefinitionEvents(events, changes, Set.of(Migration.PARAMETER))::changed);
         amqp.connections().publishEvents(events);
         alarms.publishEvents(events);
+    }
+
+    /** Reads the journal. What it has decides whether this node can return after a forced start. */
+    private ForceBootWatch recoverReplicas() {
+        replicas.recover();
+        OtherSide others = new OtherSide(config, clock, randomness);
+        return new ForceBootWatch(store, replicas.found(), settings.roster(), settings.metadata(data.path()), others);
+    }
+
+    ForceBootWatch forceBoots() {
+        return forceBoots;
     }
 
     private Bridges newBridges() {
@@ -273,6 +285,8 @@ final class Broker {
         // The first user and the definitions come from the other nodes, so a witness needs no such settings.
         Path file = config.isWitness() ? null : config.firstStart().definitions();
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
+        forceBoots.leftBehind().thenRun(() -> abandoned.completeExceptionally(new IOException("left behind")));
+        open(forceBoots).start(faults);
         SeenProcesses seen = meetCluster();
         if (!config.isWitness() && !store.cluster().isFormed()) {
             await(store.propose(config.firstStart().form(definitions, randomness)));
@@ -352,7 +366,7 @@ final class Broker {
                             + " holds queues, so it cannot become a witness. Start it as before and reset it, or let the cluster forget it");
         }
         replicas.deliveredAtStop().takeFrom(data.path());
-        await(replicas.start());
+        forceBoots.bringUp(() -> await(replicas.start()), abandoned);
         PlacementController placement = open(new PlacementController(
                 store,
                 alarms.exceptSuspended(seen),

@@ -1,13 +1,20 @@
 package io.leveret.node;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBoot;
+import io.leveret.node.cluster.metadata.ForceBootReport;
+import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.MetadataSettings;
+import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
 import io.leveret.node.prometheus.BrokerMetrics;
+import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.FolderLock;
@@ -25,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -59,6 +67,7 @@ final class NodeProcess implements NodeControl, MemberControl {
     private final Randomness randomness = new SecureRandomness();
     private final DataFolder ownData;
     private final ClusterEntry entry;
+    private final BlockingThread restarts;
     private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
     private volatile @Nullable Broker broker;
     private volatile @Nullable Standby waiting;
@@ -80,6 +89,7 @@ final class NodeProcess implements NodeControl, MemberControl {
         this.version = version;
         this.tls = tls;
         this.state = new ProcessState(readiness);
+        this.restarts = new BlockingThread("restart", fault -> faults.fatal(String.valueOf(fault.getMessage()), fault));
         this.ownData = new DataFolder(config.data(), null);
         this.entry = new ClusterEntry(config, clock, randomness, () -> isStopAsked);
     }
@@ -109,16 +119,20 @@ final class NodeProcess implements NodeControl, MemberControl {
      */
     void boot() {
         synchronized (lock) {
-            try {
-                startBroker();
-            } catch (IllegalStateException e) {
-                if (!isStopAsked) {
-                    throw e;
-                }
-                LOG.info("the broker was stopped while it started");
-            }
+            startUnlessStopped();
         }
         hasRun.join();
+    }
+
+    private void startUnlessStopped() {
+        try {
+            startBroker();
+        } catch (IllegalStateException e) {
+            if (!isStopAsked) {
+                throw e;
+            }
+            LOG.info("the broker was stopped while it started");
+        }
     }
 
     @Override
@@ -130,12 +144,13 @@ final class NodeProcess implements NodeControl, MemberControl {
             boolean isRunning = false;
             Broker started = null;
             try {
-                started = open();
-                broker = started;
-                if (isStopAsked) {
-                    throw new IllegalStateException("the broker was stopped while it started");
-                }
-                started.start();
+                do {
+                    started = open();
+                    broker = started;
+                    if (isStopAsked) {
+                        throw new IllegalStateException("the broker was stopped while it started");
+                    }
+                } while (!start(started));
                 isRunning = true;
             } catch (IOException | ExecutionException e) {
                 throw new IllegalStateException(e.getMessage(), e);
@@ -153,6 +168,36 @@ final class NodeProcess implements NodeControl, MemberControl {
             }
             state.running();
             hasRun.complete(true);
+        }
+    }
+
+    /** Returns false if a forced start has left this node behind. The broker is closed then, and the next one returns. */
+    private boolean start(Broker opened) throws IOException, InterruptedException, ExecutionException {
+        ForceBootWatch watch = opened.forceBoots();
+        try {
+            opened.start();
+        } catch (ExecutionException e) {
+            if (!watch.leftBehind().isDone()) {
+                throw e;
+            }
+            opened.abandon();
+            withFolder(watch::prepareReturn);
+            return false;
+        }
+        watch.leftBehind().thenRun(() -> restarts.execute(() -> restart(opened)));
+        return true;
+    }
+
+    /** The broker was paused while another node was forced to go on. It returns like one that has crashed. */
+    private void restart(Broker paused) {
+        synchronized (lock) {
+            if (broker == paused && !isStopAsked) {
+                LOG.warn("another node went on without this one after a force_boot, so the broker starts again");
+                state.stopping();
+                broker = null;
+                paused.abandon();
+                startUnlessStopped();
+            }
         }
     }
 
@@ -248,10 +293,54 @@ final class NodeProcess implements NodeControl, MemberControl {
     @Override
     public void forceBoot() {
         whileStopped(() -> {
-            withFolder(() -> ForceBoot.prepare(
-                    PartSettings.of(config, config.data(), version, null).metadata(config.data())));
+            force(Set.of());
             return true;
         });
+    }
+
+    private void force(Set<NodeName> forgotten) throws IOException {
+        Roster roster = entry.stored().orElseThrow(() -> new IOException("this node has no metadata to continue with"));
+        List<Standing> serving =
+                new OtherSide(config, clock, randomness).ask(roster, Set.of()).join();
+        if (!serving.isEmpty()) {
+            throw new IOException(serving.get(0).node()
+                    + " serves this cluster, which a forced start would split. Start this node with start_app");
+        }
+        withFolder(() -> ForceBoot.prepare(metadata(), forgotten));
+    }
+
+    private MetadataSettings metadata() throws IOException {
+        return PartSettings.of(config, config.data(), version, null).metadata(config.data());
+    }
+
+    @Override
+    public ClusterImage storedMetadata() {
+        return whileStopped(() -> ForceBoot.preview(metadata()));
+    }
+
+    @Override
+    public void forgetOffline(NodeName node) {
+        if (node.equals(config.nodeName())) {
+            throw new IllegalStateException("a node cannot forget itself. Run the command on the node that remains");
+        }
+        whileStopped(() -> {
+            force(Set.of(node));
+            return true;
+        });
+    }
+
+    @Override
+    public Standing standing(NodeName asking) {
+        Broker running = broker;
+        if (running == null || state.isStarting()) {
+            throw new IllegalStateException("the broker does not run");
+        }
+        return unchecked(() -> running.forceBoots().standing(asking));
+    }
+
+    @Override
+    public ForceBootReport forceBootReport() {
+        return unchecked(() -> ForceBootReport.read(MetadataFolder.in(config.data())));
     }
 
     @Override

@@ -27,7 +27,15 @@ final class ForgetResource {
 
     void addTo(Routes routes) {
         routes.add("GET", "nodes/{}/only-copies", request -> answer(OnlyCopy.of(imageWith(request), node(request))))
-                .add("DELETE", "nodes/{}", this::forget);
+                .add("DELETE", "nodes/{}", this::forget)
+                .add(
+                        "GET",
+                        "node/process/members/{}/only-copies",
+                        request -> NodeResource.answered(() -> answer(storedOnlyCopies(request))))
+                .add(
+                        "DELETE",
+                        "node/process/members/{}",
+                        request -> NodeResource.answered(() -> forgetOffline(request)));
     }
 
     private static NodeName node(ControlRequest request) {
@@ -61,6 +69,23 @@ final class ForgetResource {
         lost.forEach(each -> LOG.warn("queue {} has lost what only {} had", each.queue(), node));
         // The operator may stop the next node at once.
         Await.result(store.voteEnded(node));
+        return answer(lost);
+    }
+
+    private List<OnlyCopy> storedOnlyCopies(ControlRequest request) {
+        ClusterImage image = resources.node().member().storedMetadata();
+        if (image.node(node(request)) == null) {
+            throw ControlRefusal.notFound();
+        }
+        return OnlyCopy.of(image, node(request));
+    }
+
+    /** The broker is stopped, and the majority is gone. The node is forgotten by a forced start. */
+    private Answer forgetOffline(ControlRequest request) {
+        List<OnlyCopy> lost = storedOnlyCopies(request);
+        refuseIfAny(
+                node(request), lost.stream().filter(accepted(request).negate()).toList());
+        resources.node().member().forgetOffline(node(request));
         return answer(lost);
     }
 

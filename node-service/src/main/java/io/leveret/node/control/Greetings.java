@@ -4,12 +4,14 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +72,18 @@ public final class Greetings {
                     }
                     return read(control, answer);
                 });
+    }
+
+    /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
+    public CompletableFuture<Optional<Standing>> standing(String control, NodeName self) {
+        String path = PeerControl.path("node", "process", "standing", self.value());
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> peers.ask(address, "GET", path, new byte[0]))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenApply(answer -> Optional.of(answer)
+                        .filter(each -> each.status() == HttpServletResponse.SC_OK)
+                        .map(each -> Json.convert(Json.parse(each.body()), Standing.class)))
+                .exceptionally(failure -> Optional.empty());
     }
 
     private static Greeting read(String control, PeerControl.PeerAnswer answer) {

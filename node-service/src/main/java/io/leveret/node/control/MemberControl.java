@@ -1,7 +1,11 @@
 package io.leveret.node.control;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ForceBootReport;
+import io.leveret.node.cluster.metadata.Standing;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,4 +35,24 @@ public interface MemberControl {
      * @throws IllegalStateException as {@link #reset}, or when the other node does not answer
      */
     Optional<List<QueueName>> join(String control);
+
+    /**
+     * The metadata on the disk of this node.
+     *
+     * @throws IllegalStateException when the broker is not stopped
+     */
+    ClusterImage storedMetadata();
+
+    /** As {@link NodeControl#forceBoot}. The next start also forgets a node. */
+    void forgetOffline(NodeName node);
+
+    /**
+     * What this node's cluster knows of another node.
+     *
+     * @throws IllegalStateException when this node does not serve with a majority
+     */
+    Standing standing(NodeName asking);
+
+    /** The report of this node's last forced start, or of its last return after one. */
+    ForceBootReport forceBootReport();
 }

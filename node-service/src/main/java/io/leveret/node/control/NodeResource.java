@@ -1,11 +1,13 @@
 package io.leveret.node.control;
 
 import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.control.ClusterView.Selection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
@@ -24,6 +26,8 @@ final class NodeResource {
                 .add("POST", "node/process/start_app", this::start)
                 .add("POST", "node/process/stop_app", this::stop)
                 .add("POST", "node/process/force_boot", this::forceBoot)
+                .add("GET", "node/process/force_boot", request -> answered(this::forceBootReport))
+                .add("GET", "node/process/standing/{}", this::standing)
                 .add("GET", Greetings.PATH, this::greet)
                 .add("POST", "node/process/reset", request -> reset(false))
                 .add("POST", "node/process/force_reset", request -> reset(true))
@@ -75,6 +79,30 @@ final class NodeResource {
         return Await.result(resources.greetings().ask(address.control()));
     }
 
+    private Answer standing(ControlRequest request) {
+        return answered(() -> Answer.of(resources.node().member().standing(new NodeName(request.part(0)))));
+    }
+
+    private Answer forceBootReport() {
+        return Answer.of(resources.node().member().forceBootReport().lines().stream()
+                .map(each -> Map.<String, Object>of(
+                        "vhost",
+                        each.queue().vhost(),
+                        "name",
+                        each.queue().name(),
+                        "outcome",
+                        each.fate().name().toLowerCase(Locale.ROOT),
+                        "held",
+                        each.held(),
+                        "came_back",
+                        each.cameBack(),
+                        "may_come_twice",
+                        each.mayComeTwice(),
+                        "abandoned",
+                        each.abandoned()))
+                .toList());
+    }
+
     private Answer reset(boolean isForced) {
         return answered(() -> deleted(resources.node().member().reset(isForced)));
     }
@@ -105,7 +133,7 @@ final class NodeResource {
     }
 
     /** Runs an action of the process. A failure is answered with its reason. */
-    private static Answer answered(Supplier<Answer> act) {
+    static Answer answered(Supplier<Answer> act) {
         try {
             return act.get();
         } catch (IllegalStateException e) {

@@ -6,15 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,26 +49,12 @@ final class DamagedMetadata {
 
     /** The damaged file, and what is wrong with it; null when everything is readable. */
     private static @Nullable String find(Path group) throws IOException {
-        for (Path each : list(group.resolve("current"))) {
-            LogSegmentPath segment = LogSegmentPath.matchLogSegment(each);
-            if (segment != null) {
-                try {
-                    LogSegment.readSegmentFile(
-                            each.toFile(),
-                            segment.getStartEnd(),
-                            SizeInBytes.valueOf(RaftTuning.COMMAND_BYTES_MAX),
-                            CorruptionPolicy.EXCEPTION,
-                            null,
-                            entry -> {});
-                } catch (IOException | IllegalStateException e) {
-                    return each + ": " + e.getMessage();
-                }
-            }
+        try {
+            StoredLog.forEach(group, entry -> {});
+        } catch (IOException e) {
+            return e.getMessage();
         }
-        Path snapshot = list(group.resolve("sm")).stream()
-                .filter(each -> index(each) >= 0)
-                .max(Comparator.comparingLong(DamagedMetadata::index))
-                .orElse(null);
+        Path snapshot = StoredLog.snapshot(group);
         if (snapshot != null) {
             try {
                 ImageBytes.decode(Files.readAllBytes(snapshot));
@@ -86,21 +63,5 @@ final class DamagedMetadata {
             }
         }
         return null;
-    }
-
-    private static List<Path> list(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.sorted().toList();
-        }
-    }
-
-    /** The log index of a snapshot; -1 for any other file. */
-    private static long index(Path file) {
-        Matcher name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
-                file.getFileName().toString());
-        return name.matches() ? Long.parseLong(name.group(2)) : -1;
     }
 }

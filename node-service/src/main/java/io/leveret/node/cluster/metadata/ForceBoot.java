@@ -1,10 +1,20 @@
 package io.leveret.node.cluster.metadata;
 
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -13,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets one surviving node continue without a majority. Commands that only other nodes had are lost. So the cluster gets
- * a new generation, which is part of all new ids and of the name of the Raft group. The other nodes must be reset
- * before they join again. This works on the files of a closed store:
+ * a new generation, which is part of all new ids and of the name of the Raft group. The other nodes return by
+ * {@link Comeback}. This works on the files of a closed store:
  *
  * <pre>
  * generation raised -> voters of the old group: this node alone -> folder of the old group renamed to the new one
@@ -26,20 +36,102 @@ public final class ForceBoot {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBoot.class);
     private static final String CONFIGURATION = "raft-meta.conf";
 
+    private static final String ORDER = "forced";
+    private static final String IMAGES = "forced-with";
+
     private ForceBoot() {}
 
     /**
      * Prepares the store so that its next start continues without the other nodes.
      *
+     * @param forgotten nodes that this start removes from the cluster, besides those of earlier calls
      * @throws IOException when there is no metadata here, or the files cannot be written
      */
-    public static void prepare(MetadataSettings settings) throws IOException {
+    public static void prepare(MetadataSettings settings, Set<NodeName> forgotten) throws IOException {
+        finish(settings);
+        new Comeback(settings).undo();
         int generation = GenerationFile.read(settings.folder());
         if (!Files.exists(configuration(GroupFormation.groupFolder(settings, generation)))) {
             throw new IOException("this node has no metadata to continue with");
         }
+        Set<NodeName> all = new TreeSet<>(forgotten);
+        ordered(settings.folder()).ifPresent(all::addAll);
+        // The order counts only with its generation, so a crash between the two files forces nothing.
+        String order =
+                (generation + 1) + all.stream().map(each -> "\n" + each.value()).collect(Collectors.joining());
+        new AtomicFile(settings.folder().resolve(ORDER)).write(order.getBytes(StandardCharsets.UTF_8));
         GenerationFile.write(settings.folder(), generation + 1);
         finish(settings);
+    }
+
+    /** The metadata that a forced start would begin with, without the nodes that it is to forget. */
+    public static ClusterImage preview(MetadataSettings settings) throws IOException {
+        ClusterImage image = StoredLog.image(new Comeback(settings).log());
+        for (NodeName each : ordered(settings.folder()).orElse(List.of())) {
+            ClusterNode node = image.node(each);
+            if (node != null) {
+                image = image.apply(image.index() + 1, new ClusterCommand.NodeDown(each, node.boot()))
+                        .image();
+                image = image.apply(image.index() + 1, new ClusterCommand.ForgetNode(each))
+                        .image();
+            }
+        }
+        return image;
+    }
+
+    /** The nodes to forget, if a forced start is prepared and not {@link #done}. */
+    public static Optional<List<NodeName>> ordered(Path folder) throws IOException {
+        String generation = String.valueOf(GenerationFile.read(folder));
+        return new AtomicFile(folder.resolve(ORDER))
+                .read()
+                .map(content ->
+                        new String(content, StandardCharsets.UTF_8).lines().toList())
+                .filter(lines -> lines.indexOf(generation) == 0)
+                .map(lines -> lines.stream().skip(1).map(NodeName::new).toList());
+    }
+
+    /**
+     * Keeps the metadata with which a forced start begins. It tells a queue that was deleted later from one that this node
+     * never knew.
+     *
+     * @return the image of the first attempt, if the start was interrupted
+     */
+    public static ClusterImage begin(Path folder, ClusterImage image) throws IOException {
+        Path file = Files.createDirectories(folder.resolve(IMAGES)).resolve(image.generation() + ".image");
+        if (!Files.exists(file)) {
+            new AtomicFile(file).write(ImageBytes.encode(image));
+        }
+        return read(file);
+    }
+
+    /** The node leads all queues that it has. */
+    public static void done(Path folder) throws IOException {
+        Files.delete(folder.resolve(ORDER));
+        AtomicFile.fsyncFolder(folder);
+    }
+
+    /** The replicas that another node had at the forced starts of this one. */
+    public static List<Standing.Copy> formerCopies(Path folder, NodeName node) throws IOException {
+        Set<Standing.Copy> copies = new LinkedHashSet<>();
+        for (Path each : FileTree.list(folder.resolve(IMAGES))) {
+            if (each.toString().endsWith(".image")) {
+                copies.addAll(Standing.Copy.on(node, read(each)));
+            }
+        }
+        return List.copyOf(copies);
+    }
+
+    /** All nodes are back or forgotten, so nobody asks for {@link #formerCopies} any more. */
+    public static void allReturned(Path folder) throws IOException {
+        FileTree.delete(folder.resolve(IMAGES));
+    }
+
+    private static ClusterImage read(Path file) throws IOException {
+        try {
+            return ImageBytes.decode(Files.readAllBytes(file));
+        } catch (CodecException e) {
+            throw new IOException(file + " is damaged. Delete it", e);
+        }
     }
 
     /** Completes a preparation that was interrupted. */
@@ -50,9 +142,8 @@ public final class ForceBoot {
         if (generation == 0 || Files.exists(next) || !Files.exists(configuration(former))) {
             return;
         }
-        LOG.warn(
-                "this node continues alone in generation {}; reset the other nodes before they join again", generation);
-        voteAlone(settings, new AtomicFile(configuration(former)));
+        LOG.warn("this node continues alone in generation {}", generation);
+        voteAlone(settings, former);
         Files.move(former, next, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.fsyncFolder(settings.folder());
     }
@@ -61,15 +152,23 @@ public final class ForceBoot {
         return groupFolder.resolve("current").resolve(CONFIGURATION);
     }
 
-    private static void voteAlone(MetadataSettings settings, AtomicFile file) throws IOException {
-        byte[] content = file.read().orElseThrow(() -> new IOException("no " + CONFIGURATION));
-        LogEntryProto entry = LogEntryProto.parseFrom(content);
-        String self = settings.node().value();
-        RaftPeerProto peer = entry.getConfigurationEntry().getPeersList().stream()
-                .filter(each -> each.getId().toStringUtf8().equals(self))
-                .findFirst()
-                .orElseThrow(() -> new IOException(self + " is not one of the voters"));
-        if (entry.getConfigurationEntry().getPeersCount() == 1) {
+    private static void voteAlone(MetadataSettings settings, Path group) throws IOException {
+        AtomicFile file = new AtomicFile(configuration(group));
+        LogEntryProto[] last = {
+            LogEntryProto.parseFrom(file.read().orElseThrow(() -> new IOException("no " + CONFIGURATION)))
+        };
+        // A change of the voters counts as soon as it is in the log. The file has only those that were applied.
+        StoredLog.forEach(group, each -> {
+            if (each.hasConfigurationEntry() && each.getIndex() > last[0].getIndex()) {
+                last[0] = each;
+            }
+        });
+        LogEntryProto entry = last[0];
+        RaftConfigurationProto voters = entry.getConfigurationEntry();
+        RaftPeerProto peer = RaftLink.peer(settings.self()).getRaftPeerProto();
+        if (voters.getOldPeersCount() == 0
+                && voters.getPeersCount() == 1
+                && voters.getPeers(0).getId().equals(peer.getId())) {
             return;
         }
         LogEntryProto alone = LogEntryProto.newBuilder(entry)

@@ -154,7 +154,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static RaftPeer peer(Voter voter) {
+    static RaftPeer peer(Voter voter) {
         return RaftPeer.newBuilder()
                 .setId(voter.node().value())
                 .setAddress(voter.host() + ":" + voter.port())

@@ -123,9 +123,8 @@ public final class VoterRemoval {
             if (formation.askLeader()) {
                 excluded(FORGOTTEN);
             }
-        } else if (formation.isLeftBehind()) {
-            excluded(
-                    "the cluster was forced to continue without this node; reset the data directory of this node to join again");
+        } else if (isExpected && formation.isLeftBehind()) {
+            removed.complete(null);
         }
     }
 

@@ -131,12 +131,18 @@ public final class LocalReplicas {
         Map<Long, ReplicaState> recovered = recovery.finish();
         damaged = new DamagedReplicas(Map.copyOf(recovery.damaged()), report.isWholeDamaged());
         assigned.recovered(recovered);
+        recovered.forEach(context.found::recovered);
         nodeUp.damaged(damaged);
         LOG.info(
                 "read back {} replicas, {} of them damaged",
                 recovered.size(),
                 damaged.reasons().size());
         return report;
+    }
+
+    /** What {@link #recover} has found. */
+    public FoundMessages found() {
+        return context.found;
     }
 
     /** Proposes that this node is up. @return completes when this node has applied that, and serves */

@@ -126,6 +126,8 @@ final class Mirroring implements ReplicaOutput {
             Message message = ReplicaRecordCodec.tail(record);
             events++;
             unansweredBytes += message == null ? 0 : message.memoryBytes();
+        } else if (record instanceof ReplicaRecord.CutBegun) {
+            replica.context().found.cut(replica.generation());
         }
     }
 
@@ -136,6 +138,11 @@ final class Mirroring implements ReplicaOutput {
 
     @Override
     public void send(int node, ReplicaMessage message) {
+        if (message instanceof ReplicaMessage.Brought brought) {
+            replica.context()
+                    .found
+                    .brought(replica.generation(), brought.copies().size());
+        }
         replica.links().send(node, message);
     }
 

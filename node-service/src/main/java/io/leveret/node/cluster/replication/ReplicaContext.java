@@ -23,6 +23,7 @@ final class ReplicaContext {
     final LeaderTotals totals = new LeaderTotals();
     final LostMessages lost = new LostMessages();
     final DeliveredAtStop deliveredAtStop = new DeliveredAtStop();
+    final FoundMessages found = new FoundMessages();
     final UnansweredBytes unanswered = new UnansweredBytes();
     private final PeerTransport transport;
     /** Changes with the metadata. */

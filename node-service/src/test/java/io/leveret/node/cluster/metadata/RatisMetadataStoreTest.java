@@ -303,7 +303,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         for (String name : NAMES) {
             stop(name);
         }
-        ForceBoot.prepare(settings("a@host"));
+        ForceBoot.prepare(settings("a@host"), Set.of());
         get(start("a@host"));
         store = stores.get("a@host");
         assertThat(store.image().vhost(new VhostName("before"))).isNotNull();
@@ -311,13 +311,6 @@ class RatisMetadataStoreTest extends MetadataStores {
         QueuePlacement placement = store.cluster().placement(QueueName.of("before", "q"));
         assertThat(placement.epoch()).isGreaterThan(1L << 48).isGreaterThan(epoch);
 
-        // With its old data the node may not return, and reports this. After a reset it can join.
-        start("b@host");
-        await().until(() -> !faults.isEmpty());
-        assertThat(faults).anyMatch(each -> each.contains("the cluster was forced to continue without this node"));
-        // It reports this as long as it runs.
-        stop("b@host");
-        faults.clear();
         removeTree(folder.resolve("b@host"));
         get(start("b@host"));
         assertThat(get(stores.get("b@host").upToDate()).vhost(new VhostName("before")))

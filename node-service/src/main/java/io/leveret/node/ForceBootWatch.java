@@ -1,0 +1,233 @@
+package io.leveret.node;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Comeback;
+import io.leveret.node.cluster.metadata.ForceBoot;
+import io.leveret.node.cluster.metadata.ForceBootReport;
+import io.leveret.node.cluster.metadata.ForceBootReport.Fate;
+import io.leveret.node.cluster.metadata.ForceBootReport.Line;
+import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.MetadataSettings;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.metadata.Standing.Copy;
+import io.leveret.node.cluster.replication.FoundMessages;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.Worker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows forced starts for one run of a broker: see docs/force-boot.md. Its thread looks once a second:
+ *
+ * <pre>
+ * no majority, and others serve in a newer generation -> {@link #leftBehind} completes
+ * a majority, and others serve without this node ------> an error in the log: the cluster is split
+ * a replica is merged after a return ------------------> the report says so
+ * the cluster has two voters --------------------------> a warning in the log
+ * </pre>
+ */
+final class ForceBootWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ForceBootWatch.class);
+    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final RatisMetadataStore store;
+    private final FoundMessages found;
+    private final Roster atStart;
+    private final Path folder;
+    private final Comeback comeback;
+    private final OtherSide others;
+    private final CompletableFuture<Standing> leftBehind = new CompletableFuture<>();
+    private volatile CompletableFuture<List<Standing>> asked = CompletableFuture.completedFuture(List.of());
+    private volatile @Nullable Worker worker;
+    /** Null until the node is up. */
+    private volatile @Nullable ForceBootReport report;
+
+    private boolean isFirstLook = true;
+    private boolean hadTwoVoters;
+    private String lastProblem = "";
+
+    ForceBootWatch(
+            RatisMetadataStore store,
+            FoundMessages found,
+            Roster atStart,
+            MetadataSettings settings,
+            OtherSide others) {
+        this.store = store;
+        this.found = found;
+        this.atStart = atStart;
+        this.folder = settings.folder();
+        this.comeback = new Comeback(settings);
+        this.others = others;
+    }
+
+    void start(FaultHandler faults) {
+        worker = Worker.start("force-boot", this::step, faults);
+    }
+
+    /** Completes when the broker must be closed, and be started again after {@link #prepareReturn}. */
+    CompletableFuture<Standing> leftBehind() {
+        return leftBehind;
+    }
+
+    /** See {@link Comeback#prepare}. */
+    void prepareReturn() throws IOException {
+        comeback.prepare(leftBehind.join(), store.storeId(), found.held());
+    }
+
+    /** See {@link OtherSide#answer}. */
+    Standing standing(NodeName asking) throws IOException {
+        return OtherSide.answer(store, atStart, folder, asking);
+    }
+
+    /** Starts the replicas of a node that has caught up. On the thread of the start. */
+    void bringUp(Departure.Start nodeUp, CompletableFuture<?> aborted)
+            throws IOException, InterruptedException, ExecutionException {
+        refuseSplit();
+        boolean isReturn = comeback.caughtUp();
+        if (isReturn) {
+            ForceBootReport.read(folder).lines().stream()
+                    .filter(each -> each.fate() == Fate.ABANDONED)
+                    .forEach(ForceBootWatch::log);
+        }
+        new ForcedStart(store, folder, aborted).run(nodeUp, found);
+        comeback.recorded(store.boot());
+        report = ForceBootReport.read(folder);
+    }
+
+    private long step() {
+        try {
+            ForceBootReport current = report;
+            if (!store.hasMajority()) {
+                // Most starts have their majority before the second look.
+                if (!isFirstLook) {
+                    lookForSurvivor();
+                }
+            } else if (current != null) {
+                warnOfTwoVoters();
+                followMerges(current);
+                if (store.cluster().generation() > 0
+                        && store.cluster().nodes().values().stream().allMatch(ClusterNode::isLive)) {
+                    ForceBoot.allReturned(folder);
+                }
+                refuseSplit();
+            }
+            lastProblem = "";
+        } catch (IOException e) {
+            if (!lastProblem.equals(e.getMessage())) {
+                lastProblem = String.valueOf(e.getMessage());
+                LOG.error("{}", lastProblem);
+            }
+        }
+        isFirstLook = false;
+        return LOOK_NANOS;
+    }
+
+    private List<Standing> ask(Set<NodeName> except) {
+        List<MemberAddress> members = new ArrayList<>(atStart.members());
+        if (report != null) {
+            members.addAll(store.cluster().addresses().values());
+        }
+        CompletableFuture<List<Standing>> answers = others.ask(new Roster(atStart.clusterId(), members), except);
+        asked = answers;
+        return answers.join();
+    }
+
+    /** A node stays with its own generation while that still serves. Of the others, the survivor knows most. */
+    private void lookForSurvivor() throws IOException {
+        if (!MetadataFolder.hasLog(folder) || ForceBoot.ordered(folder).isPresent()) {
+            return;
+        }
+        int own = comeback.generation();
+        List<Standing> serving = ask(Set.of());
+        if (!store.hasMajority() && serving.stream().noneMatch(each -> each.generation() == own)) {
+            serving.stream()
+                    .filter(each -> each.generation() > own)
+                    .max(Comparator.comparingInt(Standing::generation)
+                            .thenComparingInt(each -> each.formerCopies().size()))
+                    .ifPresent(leftBehind::complete);
+        }
+    }
+
+    private void refuseSplit() throws IOException {
+        if (store.cluster().generation() == 0) {
+            return;
+        }
+        for (Standing each : ask(store.voters())) {
+            if (each.generation() != store.cluster().generation()
+                    || !each.voters().contains(store.localNode().value())) {
+                throw new IOException("force_boot has split the cluster: " + each.node()
+                        + " serves without this node, and the two cannot be merged."
+                        + " Both keep their data. Run only one of them, and see docs/force-boot.md");
+            }
+        }
+    }
+
+    private void warnOfTwoVoters() {
+        boolean hasTwo = store.voters().size() == 2;
+        if (hasTwo && !hadTwoVoters) {
+            LOG.warn("this cluster has two nodes, so it stops when either does. Add a witness: see docs/two-nodes.md");
+        }
+        hadTwoVoters = hasTwo;
+    }
+
+    private void followMerges(ForceBootReport current) throws IOException {
+        if (!current.isOpen()) {
+            return;
+        }
+        List<Line> lines = new ArrayList<>();
+        for (Line each : current.lines()) {
+            Line now = each.fate() == Fate.MERGING ? progress(each) : each;
+            if (!now.equals(each)) {
+                log(now);
+            }
+            lines.add(now);
+        }
+        if (!lines.equals(current.lines())) {
+            ForceBootReport next = new ForceBootReport(List.copyOf(lines));
+            report = next;
+            next.write(folder);
+        }
+    }
+
+    private Line progress(Line line) {
+        Copy copy = line.queue();
+        QueuePlacement queue = store.cluster().placement(copy.incarnation());
+        OptionalLong merged = found.merged(copy.replica());
+        if (merged.isPresent()) {
+            return new Line(copy, Fate.MERGED, line.held(), merged.getAsLong());
+        }
+        if (queue == null || !Copy.of(queue, store.localNode()).equals(copy)) {
+            return new Line(copy, Fate.ABANDONED, line.held(), 0);
+        }
+        return queue.isLedBy(store.localNode()) ? new Line(copy, Fate.RESTORED, line.held(), line.held()) : line;
+    }
+
+    private static void log(Line line) {
+        LOG.warn("after force_boot: {}", line);
+    }
+
+    @Override
+    public void close() {
+        asked.complete(List.of());
+        Worker running = worker;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.leveret.node;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.ForceBoot;
+import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.control.Greetings;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the nodes of this cluster that serve with a majority. It uses the control API, because Raft reaches only nodes of
+ * one generation. Any thread.
+ */
+final class OtherSide {
+    private final NodeConfig config;
+    private final NodeClock clock;
+    private final Randomness randomness;
+    /** Most nodes never ask, and need no HTTP client. */
+    private volatile @Nullable Greetings greetings;
+
+    OtherSide(NodeConfig config, NodeClock clock, Randomness randomness) {
+        this.config = config;
+        this.clock = clock;
+        this.randomness = randomness;
+    }
+
+    /** Asks the members, except this node and the given ones. Completes within some seconds, and never fails. */
+    CompletableFuture<List<Standing>> ask(Roster roster, Set<NodeName> except) {
+        List<CompletableFuture<Optional<Standing>>> asked = roster.members().stream()
+                .filter(each -> !each.name().equals(config.nodeName()) && !except.contains(each.name()))
+                .map(this::askOne)
+                .toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+                .thenApply(done -> asked.stream()
+                        .flatMap(each -> each.join().stream())
+                        .filter(each -> each.clusterId().equals(roster.clusterId()))
+                        .toList());
+    }
+
+    private CompletableFuture<Optional<Standing>> askOne(MemberAddress member) {
+        if (greetings == null) {
+            greetings = new Greetings(config.secret(), clock, randomness);
+        }
+        return greetings.standing(member.control(), config.nodeName());
+    }
+
+    /** The answer to such a question. */
+    static Standing answer(RatisMetadataStore store, Roster roster, Path metadata, NodeName asking) throws IOException {
+        if (!store.hasMajority() || store.raftLeader() == null) {
+            throw new IOException("this node has no majority");
+        }
+        ClusterImage image = store.cluster();
+        ClusterNode known = image.node(asking);
+        return new Standing(
+                store.localNode().value(),
+                roster.clusterId(),
+                image.generation(),
+                store.voters().stream().map(NodeName::value).toList(),
+                known == null ? null : known.storeId(),
+                known == null ? 0 : known.boot(),
+                Standing.Copy.on(asking, image),
+                ForceBoot.formerCopies(metadata, asking));
+    }
+}

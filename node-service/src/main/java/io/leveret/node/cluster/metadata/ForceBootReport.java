@@ -1,0 +1,106 @@
+package io.leveret.node.cluster.metadata;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.runtime.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What became of each queue when this node was forced to start, or returned after a forced start of another one. See
+ * docs/force-boot.md, "The report". Immutable.
+ */
+public record ForceBootReport(List<Line> lines) {
+    private static final String FILE = "force-boot-report";
+    private static final int VERSION = 1;
+
+    /** What became of a queue. The file has the ordinals. */
+    public enum Fate {
+        CONTINUED("goes on with all that the metadata knows as confirmed"),
+        INCOMPLETE("goes on, and may lack messages that only another node has"),
+        UNAVAILABLE("waits for a node that has it"),
+        DELETED("is deleted: it was not durable, or only a forgotten node had it"),
+        MERGING("waits to be merged"),
+        MERGED("is merged"),
+        RESTORED("is back, and this node leads it"),
+        ABANDONED("has no place for this node's copy any more");
+
+        private final String words;
+
+        Fate(String words) {
+            this.words = words;
+        }
+    }
+
+    /**
+     * One queue.
+     *
+     * @param held the messages that this node had on its disk
+     * @param cameBack those of them that it has given to the queue
+     */
+    public record Line(Standing.Copy queue, Fate fate, long held, long cameBack) {
+        /** No node knows which of its messages were delivered, so each that came back may have been. */
+        public long mayComeTwice() {
+            return cameBack;
+        }
+
+        /** The messages that this node has deleted. */
+        public long abandoned() {
+            return fate == Fate.ABANDONED ? held : 0;
+        }
+
+        @Override
+        public String toString() {
+            return "queue " + queue + " " + fate.words + ". Of " + held + " messages on this node, " + cameBack
+                    + " came back and may come twice, " + abandoned() + " are abandoned";
+        }
+    }
+
+    /** Whether some queue is not merged yet. */
+    public boolean isOpen() {
+        return lines.stream().anyMatch(each -> each.fate() == Fate.MERGING);
+    }
+
+    /** The last report in a metadata folder. It has no lines if there was none. */
+    public static ForceBootReport read(Path folder) throws IOException {
+        Optional<byte[]> content = new AtomicFile(folder.resolve(FILE)).read();
+        List<Line> lines = new ArrayList<>();
+        try {
+            if (content.isPresent()) {
+                RecordReader in = RecordReader.ofSealed(content.get());
+                if (in.getByte() != VERSION) {
+                    throw new CodecException("another version");
+                }
+                for (int left = in.getCount(); left > 0; left--) {
+                    Standing.Copy queue =
+                            new Standing.Copy(in.getShortText(), in.getShortText(), in.getVar(), in.getVar());
+                    lines.add(new Line(queue, in.getConstant(Fate.values()), in.getVar(), in.getVar()));
+                }
+            }
+        } catch (CodecException e) {
+            throw new IOException(folder.resolve(FILE) + " is damaged. Delete it: it is only a report", e);
+        }
+        return new ForceBootReport(List.copyOf(lines));
+    }
+
+    /** Replaces the report in a metadata folder. */
+    public void write(Path folder) throws IOException {
+        RecordWriter out = new RecordWriter();
+        out.putByte(VERSION);
+        out.putVar(lines.size());
+        for (Line each : lines) {
+            out.putShortText(each.queue().vhost());
+            out.putShortText(each.queue().name());
+            out.putVar(each.queue().incarnation());
+            out.putVar(each.queue().replica());
+            out.putByte(each.fate().ordinal());
+            out.putVar(each.held());
+            out.putVar(each.cameBack());
+        }
+        new AtomicFile(folder.resolve(FILE)).write(out.sealed());
+    }
+}

@@ -1,0 +1,94 @@
+package io.leveret.node.cluster.metadata;
+
+import io.leveret.node.broker.message.CodecException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the files of a Raft group that is closed. It takes all entries for committed, as a forced start does. */
+final class StoredLog {
+    private StoredLog() {}
+
+    /** The metadata after the last entry. */
+    static ClusterImage image(Path group) throws IOException {
+        Path snapshot = snapshot(group);
+        long covered = snapshot == null ? -1 : index(snapshot);
+        try {
+            ClusterImage[] image = {
+                snapshot == null ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(snapshot))
+            };
+            forEach(group, entry -> {
+                byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
+                if (entry.getIndex() > covered && commands.length > 0) {
+                    for (CommandCodec.Proposal each : CommandCodec.ungroup(commands)) {
+                        long index = Math.max(entry.getIndex(), image[0].index() + 1);
+                        image[0] =
+                                image[0].apply(index, each.op(), each.command()).image();
+                    }
+                }
+            });
+            return image[0];
+        } catch (CodecException e) {
+            throw new IOException("the metadata in " + group + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    /** Visits the entries, oldest first. @throws IOException names the file that is damaged */
+    static void forEach(Path group, Consumer<LogEntryProto> visitor) throws IOException {
+        List<LogSegmentPath> segments = list(group.resolve("current")).stream()
+                .map(LogSegmentPath::matchLogSegment)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+                .toList();
+        for (LogSegmentPath each : segments) {
+            try {
+                LogSegment.readSegmentFile(
+                        each.getPath().toFile(),
+                        each.getStartEnd(),
+                        SizeInBytes.valueOf(RaftTuning.COMMAND_BYTES_MAX),
+                        CorruptionPolicy.EXCEPTION,
+                        null,
+                        visitor);
+            } catch (IOException | IllegalStateException e) {
+                throw new IOException(each.getPath() + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** The newest snapshot, or null. */
+    static @Nullable Path snapshot(Path group) throws IOException {
+        return list(group.resolve("sm")).stream()
+                .filter(each -> index(each) >= 0)
+                .max(Comparator.comparingLong(StoredLog::index))
+                .orElse(null);
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        }
+    }
+
+    /** The log index of a snapshot; -1 for any other file. */
+    private static long index(Path file) {
+        Matcher name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
+                file.getFileName().toString());
+        return name.matches() ? Long.parseLong(name.group(2)) : -1;
+    }
+}
