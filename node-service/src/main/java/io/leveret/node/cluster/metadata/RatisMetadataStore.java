@@ -349,7 +349,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     public CompletionStage<Outcome> propose(ClusterCommand command) {
         CompletionStage<Outcome> answer = propose(command, BY_ITSELF);
         if (command.holdsUpConfirms()) {
-            answer.thenRun(knownEverywhere::get);
+            answer.thenCompose(outcome -> knownEverywhere.get().thenApply(done -> outcome));
         }
         return answer;
     }
