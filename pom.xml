@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.leveret</groupId>
   <artifactId>leveret</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Leveret</name>
   <description>An AMQP 0-9-1 broker cluster with mirrored queues.</description>
@@ -94,6 +94,28 @@
 
   <build>
     <plugins>
+      <plugin>
+        <!-- Scripts find the jars by a pattern, so those of another version must not stay beside them. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>${project.artifactId}-*.jar*</include><include>lib/shared-model-*.jar</include></includes>
+                  <excludes><exclude>**/*-${project.version}.jar*</exclude></excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -236,6 +258,16 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>ForeignSuitesIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only UpgradeIT, which no other build runs: docs/upgrading.md. -->
+      <id>upgrade</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>UpgradeIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>

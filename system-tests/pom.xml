@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leveret</groupId>
     <artifactId>leveret</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>system-tests</artifactId>
   <properties>
@@ -67,6 +67,8 @@
             <!-- The profile "containers" runs these. -->
             <exclude>**/ContainersIT.java</exclude>
             <exclude>**/DebianIT.java</exclude>
+            <!-- The profile "upgrade" runs it. -->
+            <exclude>**/UpgradeIT.java</exclude>
           </excludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
