@@ -49,7 +49,7 @@ ignored:
   clustering.partitionHandling: a minority always pauses, so that nothing needs to be healed
   clustering.rebalance: leaders move only on request. Run "rabbitmq-queues rebalance all" after an update
   communityPlugins: nothing is downloaded. "rabbitmq-plugins list" shows what is built in, such as delayed messages
-  featureFlags: all features are on
+  featureFlags: feature flags switch on by themselves
   ingress.selfSigned: the chart makes no certificate for the ingress. Name one in ingress.existingSecret
   ldap: users cannot come from LDAP
   maxAvailableSchedulers: there is no Erlang

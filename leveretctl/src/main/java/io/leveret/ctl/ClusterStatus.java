@@ -1,6 +1,8 @@
 package io.leveret.ctl;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
@@ -10,23 +12,36 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The command cluster_status. */
 final class ClusterStatus {
-    private static final String NO_MAINTENANCE = "not under maintenance";
+    /** States in which a node can tell about members only. */
+    private static final Set<String> NOT_SERVING = Set.of("starting", "waiting", "leaving");
 
     private final Call call;
     private final JsonNode nodes;
     private final JsonNode overview;
     private final JsonNode features;
+    private final JsonNode members;
 
     private ClusterStatus(Call call) {
         this.call = call;
         this.nodes = call.client().get("/nodes");
         this.overview = call.client().get("/overview");
         this.features = call.client().get("/feature-flags");
+        this.members = members(call);
     }
 
     static void print(Call call) {
         if (call.formatter().equals("csv")) {
             throw new UsageFailure("Error (argument validation): this command does not support csv");
+        }
+        String state = call.client().state();
+        if (NOT_SERVING.contains(state)) {
+            JsonNode members = members(call);
+            call.print(
+                    call.isJson()
+                            ? Texts.NODES.objectNode().set("members", members).toString()
+                            : memberLines(members));
+            // Scripts repeat this command until it succeeds, to wait for the node.
+            throw CtlFailure.error(CtlFailure.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
         }
         ClusterStatus status = new ClusterStatus(call);
         if (call.isJson()) {
@@ -34,6 +49,44 @@ final class ClusterStatus {
         } else {
             status.text();
         }
+    }
+
+    /** Empty for a node of release 0.2.0. */
+    private static JsonNode members(Call call) {
+        ControlClient.Answer answer = call.client().ask("GET", "/members", null);
+        return answer.isMissing()
+                ? Texts.NODES.arrayNode()
+                : ControlClient.accepted(answer).body();
+    }
+
+    private static String memberLines(JsonNode members) {
+        return members.isEmpty()
+                ? "(this node runs an earlier release, which does not tell)"
+                : members.values().stream().map(ClusterStatus::memberLine).collect(lines());
+    }
+
+    private static String memberLine(JsonNode member) {
+        StringBuilder line = new StringBuilder("Node: " + name(member));
+        for (String key : List.of("state", "role", "raft", "version", "boot")) {
+            line.append(", ")
+                    .append(key)
+                    .append(": ")
+                    .append(member.hasNonNull(key) ? member.path(key).asString() : "unknown");
+        }
+        member.path("waits_for").forEach(each -> line.append("\n  waits for ").append(each.asString("")));
+        return line.toString();
+    }
+
+    private Optional<JsonNode> member(JsonNode node) {
+        return list(members, each -> name(each).equals(name(node))).stream().findFirst();
+    }
+
+    private String maintenance(JsonNode node) {
+        return member(node)
+                        .filter(each -> each.path("drained").asBoolean(false))
+                        .isPresent()
+                ? "marked for maintenance"
+                : "not under maintenance";
     }
 
     private List<JsonNode> running() {
@@ -64,12 +117,12 @@ final class ClusterStatus {
                 running().stream()
                         .map(node -> name(node) + ": RabbitMQ "
                                 + overview.path("rabbitmq_version").asString("") + " on "
-                                + runtime())
+                                + runtime(node))
                         .collect(lines()));
         section(
                 "Maintenance status",
                 running().stream()
-                        .map(node -> "Node: " + name(node) + ", status: " + NO_MAINTENANCE)
+                        .map(node -> "Node: " + name(node) + ", status: " + maintenance(node))
                         .collect(lines()));
         section("Alarms", AlarmLines.text(nodes));
         section("Network Partitions", orNone(partitions()));
@@ -79,13 +132,14 @@ final class ClusterStatus {
                         .map(listener -> "Node: " + listener.path("node").asString("") + ", "
                                 + ListenerLines.text("interface", listener))
                         .collect(lines()));
+        section("Members", memberLines(members));
         call.print("\u001b[1mFeature flags\u001b[0m\n");
         features.forEach(flag -> call.print(
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
     }
 
-    private String runtime() {
-        return "Leveret " + overview.path("product_version").asString("");
+    private String runtime(JsonNode node) {
+        return "Leveret " + member(node).orElse(node).path("version").asString("");
     }
 
     private String partitions() {
@@ -130,7 +184,7 @@ final class ClusterStatus {
                             each -> each.path("node").asString("").equals(name(node)))
                     .forEach(each -> own.add(ListenerLines.json(each)));
             listeners.set(name(node), own);
-            maintenance.put(name(node), NO_MAINTENANCE);
+            maintenance.put(name(node), maintenance(node));
             versions.set(
                     name(node),
                     Texts.NODES
@@ -148,6 +202,7 @@ final class ClusterStatus {
         }
         json.set("listeners", listeners);
         json.set("maintenance_status", maintenance);
+        json.set("members", members);
         json.set("partitions", partitions);
         json.set("ram_nodes", Texts.NODES.arrayNode());
         json.set(

@@ -1,6 +1,7 @@
 package io.leveret.ctl;
 
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,8 +50,8 @@ final class ControlClient {
         return new ControlClient(address, secret, 0);
     }
 
-    /** The node's answer. */
-    record Answer(int status, JsonNode body) {
+    /** The node's answer, with its version of the control API. */
+    record Answer(int status, JsonNode body, int version) {
         boolean isOk() {
             return status < 300;
         }
@@ -79,6 +80,11 @@ final class ControlClient {
 
     NodeAddress address() {
         return address;
+    }
+
+    /** The state of the node's process, such as {@code starting}. */
+    String state() {
+        return ask("GET", "/node/process", null).body().path("state").asString("");
     }
 
     /** Joins segments to a path and percent-encodes each. */
@@ -132,6 +138,11 @@ final class ControlClient {
         if (answer.isOk()) {
             return answer;
         }
+        if (answer.isMissing() && answer.version() < ControlVersion.CURRENT) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "not_found\nThe node runs an earlier release, which may lack this command.");
+        }
         throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.isMissing() ? "not_found" : answer.reason());
     }
 
@@ -143,7 +154,10 @@ final class ControlClient {
         }
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            return new Answer(status, in == null ? MissingNode.getInstance() : parsed(in.readAllBytes()));
+            return new Answer(
+                    status,
+                    in == null ? MissingNode.getInstance() : parsed(in.readAllBytes()),
+                    ControlVersion.of(connection.getHeaderField(ControlVersion.HEADER)));
         }
     }
 
@@ -156,6 +170,7 @@ final class ControlClient {
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout(timeoutMillis);
         connection.setRequestMethod(method);
+        connection.setRequestProperty(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT));
         String millis = Long.toString(System.currentTimeMillis());
         byte[] unique = new byte[NONCE_BYTES];
         random.nextBytes(unique);

@@ -2,7 +2,6 @@ package io.leveret.ctl;
 
 import io.leveret.ctl.ControlClient.Answer;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -116,18 +115,6 @@ final class NodeVerbs {
                         Thresholds::setMemory));
     }
 
-    static List<Verb> features() {
-        return List.of(new Verb(
-                "list_feature_flags",
-                "Feature flags",
-                "Lists feature flags",
-                "[--no-table-headers] [<column> ...]",
-                List.of(),
-                0,
-                Verb.ANY_NUMBER,
-                NodeVerbs::features));
-    }
-
     static List<Verb> deprecated() {
         return List.of(Verb.plain(
                 "node_health_check",
@@ -179,6 +166,11 @@ final class NodeVerbs {
         }
     }
 
+    /** A node may wait at its start for the same nodes as the caller. */
+    private static boolean isStarting(Call call) {
+        return call.client().state().equals("starting");
+    }
+
     private static void awaitNodes(Call call) {
         if (!call.argument(0).matches("[0-9]{1,6}")) {
             throw UsageFailure.badArgument("the count must be a positive integer");
@@ -188,10 +180,11 @@ final class NodeVerbs {
                 + Await.seconds(call, AWAIT_SECONDS) + " seconds.");
         boolean isEnough = Await.until(
                 Await.seconds(call, AWAIT_SECONDS),
-                () -> call.client().get("/nodes").values().stream()
-                                .filter(node -> node.path("running").asBoolean(false))
-                                .count()
-                        >= count);
+                () -> !isStarting(call)
+                        && call.client().get("/nodes").values().stream()
+                                        .filter(node -> node.path("running").asBoolean(false))
+                                        .count()
+                                >= count);
         if (!isEnough) {
             throw CtlFailure.error(
                     CtlFailure.SOFTWARE,
@@ -218,14 +211,6 @@ final class NodeVerbs {
         call.say("Setting cluster name to " + call.argument(0) + " ...");
         ControlClient.accepted(call.client()
                 .ask("PUT", "/cluster-name", Texts.NODES.objectNode().put("name", call.argument(0))));
-    }
-
-    private static void features(Call call) {
-        JsonNode flags = call.client().get("/feature-flags");
-        call.say("Listing feature flags ...");
-        Listing listing = new Listing(call, List.of("name", "state"));
-        flags.forEach(flag -> listing.add(Map.of("name", flag.path("name"), "state", flag.path("state"))));
-        listing.printStream();
     }
 
     private static void healthCheck(Call call) {

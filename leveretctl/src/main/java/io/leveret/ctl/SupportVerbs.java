@@ -84,15 +84,6 @@ final class SupportVerbs {
                         GROUP,
                         "Resets the counts of attempts to log in",
                         SupportVerbs::resetAttempts),
-                new Verb(
-                        "enable_feature_flag",
-                        "Feature flags",
-                        "Checks that a feature flag is enabled, as all of them are",
-                        "<all | feature_flag>",
-                        List.of(),
-                        1,
-                        1,
-                        SupportVerbs::enableFlag),
                 Verb.plain(
                         "restart_vhost",
                         "Virtual hosts",
@@ -209,18 +200,6 @@ final class SupportVerbs {
     private static void resetAttempts(Call call) {
         ControlClient.accepted(call.client().ask("DELETE", ControlClient.path("auth", "attempts", call.node()), null));
         call.say("Reset auth attempt metrics on node " + call.node() + " ...");
-    }
-
-    private static void enableFlag(Call call) {
-        String name = call.argument(0);
-        JsonNode flags = call.client().get("/feature-flags");
-        call.say(name.equals("all") ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
-        boolean isKnown = name.equals("all")
-                || flags.values().stream()
-                        .anyMatch(flag -> flag.path("name").asString("").equals(name));
-        if (!isKnown) {
-            throw CtlFailure.error(CtlFailure.USAGE, "This feature flag is not supported by node " + call.node());
-        }
     }
 
     private static void restartVhost(Call call) {

@@ -38,7 +38,7 @@ final class Verbs {
                     NodeVerbs.settings(),
                     DefinitionVerbs.all(),
                     BackupVerbs.all(),
-                    NodeVerbs.features(),
+                    FeatureVerbs.all(),
                     ConnectionVerbs.all(),
                     QueueVerbs.queues(),
                     PluginVerbs.all(),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.settings.Cookie;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +27,7 @@ abstract class CtlTest {
     final Map<String, String> answers = new HashMap<>();
     final List<String> requests = new ArrayList<>();
     HttpServer server;
+    volatile int version = ControlVersion.CURRENT;
 
     /** The exit status and the output of a run. */
     record Run(int status, String out, String err) {}
@@ -46,6 +48,7 @@ abstract class CtlTest {
     private void answer(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         exchange.getResponseHeaders().set(Receivers.HEADER, "fake");
+        exchange.getResponseHeaders().set(ControlVersion.HEADER, String.valueOf(version));
         if (!Receivers.isFor("fake", exchange.getRequestHeaders().getFirst(ControlSignature.NONCE_HEADER))) {
             exchange.sendResponseHeaders(Receivers.MISDIRECTED, -1);
             exchange.close();

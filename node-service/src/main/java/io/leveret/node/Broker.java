@@ -21,6 +21,9 @@ import io.leveret.node.cluster.membership.HazelcastMembership;
 import io.leveret.node.cluster.membership.MembershipSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.FeatureFile;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.FeatureKeeper;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
@@ -60,12 +63,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -214,7 +217,8 @@ final class Broker {
 
     private void publishEvents(WorkerPool changes) {
         BrokerEvents events = new BrokerEvents(store, clock, vhosts::publishEvent);
-        store.reportOwnChanges(new DefinitionEvents(events, changes, Set.of(Migration.PARAMETER))::changed);
+        Predicate<String> isHidden = name -> name.equals(Migration.PARAMETER) || FeatureFlags.owns(name);
+        store.reportOwnChanges(new DefinitionEvents(events, changes, isHidden)::changed);
         amqp.connections().publishEvents(events);
         alarms.publishEvents(events);
     }
@@ -287,6 +291,7 @@ final class Broker {
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
         forceBoots.leftBehind().thenRun(() -> abandoned.completeExceptionally(new IOException("left behind")));
         open(forceBoots).start(faults);
+        FeatureKeeper features = keepFeatures();
         SeenProcesses seen = meetCluster();
         if (!config.isWitness() && !store.cluster().isFormed()) {
             await(store.propose(config.firstStart().form(definitions, randomness)));
@@ -295,6 +300,7 @@ final class Broker {
                 new BrokerMetrics(control.figures(), store, replicas, connections(), journal, authenticator.attempts());
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
+        await(features.announced());
         config.limits().applyTo(memory, disk);
         if (!config.isWitness()) {
             // An alarm blocks the publishers of all nodes, which would not help a witness.
@@ -320,6 +326,10 @@ final class Broker {
         bridges.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
+    }
+
+    private FeatureKeeper keepFeatures() {
+        return open(new FeatureKeeper(store, new FeatureFile(data.path()), control.version(), faults));
     }
 
     /** Connects to the other nodes. Blocks until this node has caught up with a majority. */
@@ -380,6 +390,7 @@ final class Broker {
 
     /** In place of {@link #start}: see {@link Departure#run}. The caller closes this broker with {@link #abandon}. */
     List<QueueName> leave(Duration within) throws IOException, InterruptedException {
+        keepFeatures();
         return new Departure(store, replicas, abandoned).run(() -> startReplicas(meetCluster()), within);
     }
 
@@ -415,6 +426,10 @@ final class Broker {
     /** Empty until this node has the metadata of its cluster. */
     Optional<BrokerMetrics> metrics() {
         return Optional.ofNullable(metrics);
+    }
+
+    RatisMetadataStore store() {
+        return store;
     }
 
     ControlScope controlScope() {

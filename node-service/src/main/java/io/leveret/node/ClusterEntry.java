@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the cluster of a node before its broker starts, and stores it as the roster. {@link ClusterSearch} decides; this
- * class asks the other nodes and the DNS. One thread, which it blocks, but any may call {@link #greeting}.
+ * class asks the other nodes and the DNS. One thread, which it blocks, but any may call {@link #greeting} and {@link #obstacle()}.
  */
 final class ClusterEntry {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
@@ -48,7 +48,7 @@ final class ClusterEntry {
     private volatile @Nullable ClusterSearch search;
     private volatile boolean isLookingForTwin;
     private @Nullable Greetings greetings;
-    private String lastLogged = "";
+    private volatile String obstacle = "";
 
     /** @param isStopAsked ends all waiting */
     ClusterEntry(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopAsked) {
@@ -63,6 +63,11 @@ final class ClusterEntry {
     Optional<Roster> stored() throws IOException {
         Optional<Roster> roster = file.read();
         return roster.isEmpty() && hasLog() ? Optional.of(new Roster(Roster.NO_ID, config.members())) : roster;
+    }
+
+    /** Why the last round of the search found no cluster; empty before the first one. */
+    String obstacle() {
+        return obstacle;
     }
 
     /** Whether this node has ever taken part in its cluster. */
@@ -295,8 +300,8 @@ final class ClusterEntry {
 
     private void pause(List<String> problems) {
         String line = String.join("; ", problems);
-        if (!line.equals(lastLogged)) {
-            lastLogged = line;
+        if (!line.equals(obstacle)) {
+            obstacle = line;
             LOG.info("waiting for other nodes: {}", line);
         }
         if (isStopAsked.getAsBoolean()) {

@@ -5,12 +5,14 @@ import io.leveret.model.QueueName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.FeatureFile;
 import io.leveret.node.cluster.metadata.ForceBoot;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.MetadataSettings;
 import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.control.ControlScope;
+import io.leveret.node.control.KnownMembers;
 import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
 import io.leveret.node.prometheus.BrokerMetrics;
@@ -207,6 +209,7 @@ final class NodeProcess implements NodeControl, MemberControl {
             state.starting();
             withFolder(() -> {
                 ownData.finishReset(randomness, clock);
+                new FeatureFile(config.data()).check();
                 entry.find();
             });
             return new Broker(config, ownData, faults, version, tls, state::paused);
@@ -346,6 +349,18 @@ final class NodeProcess implements NodeControl, MemberControl {
     @Override
     public MemberControl member() {
         return this;
+    }
+
+    @Override
+    public KnownMembers known() {
+        Broker running = broker;
+        return new MemberStatus(config, unchecked(entry::stored).orElse(null), running == null ? null : running.store())
+                .known(state(), version, entry.obstacle());
+    }
+
+    @Override
+    public List<String> features() {
+        return unchecked(new FeatureFile(config.data())::read);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.membership.Member;
 import io.leveret.node.cluster.membership.MembershipSettings;
+import io.leveret.node.cluster.metadata.FeatureFile;
 import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.MetadataSettings;
 import io.leveret.node.cluster.metadata.NodeIdentity;
@@ -47,6 +48,8 @@ record PartSettings(
      * @throws IOException when its roster is damaged
      */
     static PartSettings of(NodeConfig config, Path data, String version, @Nullable TlsMaterial tls) throws IOException {
+        // Whatever opens the data comes here first.
+        new FeatureFile(data).check();
         Roster roster = new RosterFile(data).read().orElse(new Roster(Roster.NO_ID, config.members()));
         if (!roster.has(config.nodeName())) {
             throw new IOException(

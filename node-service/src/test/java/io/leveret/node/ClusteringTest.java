@@ -13,6 +13,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +170,55 @@ class ClusteringTest extends WholeNodesTest {
         Files.delete(copy.resolve("metadata/outdated"));
         clone.process.startBroker();
         a.expectAll("orders");
+    }
+
+    @Test
+    void aNodeSaysWhatItWaitsForAlsoWithoutAMajority() throws Exception {
+        Node w = new Node("w", Map.of("LEVERET_ROLE", "witness"));
+        Node a = new Node("a", Map.of(), w);
+        Future<?> start = threads.submit(a.process::startBroker);
+        a.awaitStatus("starting", "a cluster: ", "witness", "start_app");
+        w.process.startBroker();
+        start.get();
+        w.awaitStatus("leader", "voter", "\"boot\":" + a.store().boot());
+
+        w.process.stopBroker();
+        a.awaitStatus("paused", "a majority: 2 of [a, w]");
+        a.process.stopBroker();
+        w.server.close();
+        nodes.remove(w);
+        Future<?> alone = threads.submit(a.process::startBroker);
+        a.awaitStatus("starting", "a majority: 2 of [a, w]", "unreachable");
+        assertThat(alone).isNotDone();
+    }
+
+    @Test
+    void aNodeKeepsAwayFromDataAndClustersOfALaterRelease() throws Exception {
+        Node a = new Node("a", Map.of());
+        a.process.startBroker();
+        await().until(() -> a.process.features().contains("queue_backup"));
+        assertThat(a.ask("GET", "/definitions", "").body()).doesNotContain("queue_backup");
+        assertThat(a.ask("PUT", "/global-parameters/leveret-feature:x", "{'value':true}")
+                        .statusCode())
+                .isEqualTo(404);
+
+        a.store()
+                .submit(FeatureFlags.enabling("time_travel"))
+                .toCompletableFuture()
+                .get();
+        a.process.stopBroker();
+        assertThat(fatal).isNotEmpty().allMatch(each -> each.contains("[time_travel] of a later release"));
+        fatal.clear();
+
+        byte[] identity = Files.readAllBytes(folder.resolve("a/identity"));
+        assertThatThrownBy(a.process::startBroker).hasMessageContainingAll("the data in", "time_travel");
+        assertThatThrownBy(a.process::forceBoot).hasMessageContaining("time_travel");
+        assertThat(folder.resolve("a/identity")).hasBinaryContent(identity);
+
+        Node b = new Node("b", Map.of(), a);
+        Future<?> join = threads.submit(b.process::startBroker);
+        b.awaitStatus("the cluster of a uses the feature flags [time_travel]");
+        assertThat(join).isNotDone();
     }
 
     @Test

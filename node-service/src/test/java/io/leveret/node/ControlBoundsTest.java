@@ -3,6 +3,7 @@ package io.leveret.node;
 import static io.leveret.node.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.node.ControlFixture.Reply;
 import java.io.BufferedReader;
@@ -113,5 +114,17 @@ class ControlBoundsTest {
                 misdirected.response().headers().firstValue(Receivers.HEADER).orElseThrow();
         expect(200, node.send("GET", "/users", "", "", ControlFixture.SECRET, now, name + "." + random));
         expect(401, "sent before", node.send("GET", "/users", "", "", ControlFixture.SECRET, now, name + "." + random));
+    }
+
+    @Test
+    void callersOfTheNextReleaseAreServedAndLaterOnesAreNot() {
+        try {
+            node.callerVersion++;
+            expect(200, node.get("/node"));
+            node.callerVersion++;
+            expect(400, "one release apart", node.get("/node"));
+        } finally {
+            node.callerVersion = ControlVersion.CURRENT;
+        }
     }
 }

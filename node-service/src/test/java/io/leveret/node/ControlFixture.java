@@ -8,6 +8,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
 import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
@@ -87,6 +88,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     final int port;
     final int amqpPort;
     boolean isStopped;
+    int callerVersion = ControlVersion.CURRENT;
 
     ControlFixture(Path folder) throws Exception {
         this(folder, Map.of());
@@ -240,6 +242,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 new ControlSignature.Request(method, target, user, Long.toString(millis), nonce);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .header(ControlVersion.HEADER, String.valueOf(callerVersion))
                 .header(ControlSignature.TIME_HEADER, Long.toString(millis))
                 .header(ControlSignature.NONCE_HEADER, nonce)
                 .header(ControlSignature.BODY_HEADER, ControlSignature.digest(body.getBytes(UTF_8)))

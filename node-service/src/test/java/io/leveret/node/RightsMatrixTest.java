@@ -49,6 +49,7 @@ class RightsMatrixTest {
             "shovels",
             "federation-links",
             "migration",
+            "feature-flags",
             "backup", // no tag is enough: only the operator may
             "global-parameters",
             "cluster-name",

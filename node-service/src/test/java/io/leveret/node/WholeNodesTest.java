@@ -107,6 +107,11 @@ abstract class WholeNodesTest {
             return SignedRequests.send(address, method, "/control" + path, body, "");
         }
 
+        void awaitStatus(String... parts) {
+            await().untilAsserted(
+                            () -> assertThat(ask("GET", "/members", "").body()).contains(parts));
+        }
+
         Connection connect() throws Exception {
             ConnectionFactory factory = new ConnectionFactory();
             factory.setPort(amqpPort);

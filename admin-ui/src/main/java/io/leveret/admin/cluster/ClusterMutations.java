@@ -21,4 +21,14 @@ public final class ClusterMutations {
     public static Mutation rename(String name) {
         return Mutation.put("cluster name", "", name, ControlPath.of("cluster-name"), new NamedView(name));
     }
+
+    /** Switches a feature flag on. */
+    public static Mutation enableFeature(String name) {
+        return Mutation.act(
+                "enable",
+                new Mutation.Subject("feature flag", "", name, null),
+                "PUT",
+                ControlPath.of("feature-flags", name, "enable"),
+                null);
+    }
 }

@@ -3,6 +3,7 @@ package io.leveret.admin.cluster;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.control.Receivers;
 import java.io.IOException;
@@ -175,6 +176,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 .timeout(timeout(call))
                 .method(call.method(), HttpRequest.BodyPublishers.ofByteArray(call.body()))
                 .header("Content-Type", "application/json")
+                .header(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT))
                 .header(ControlSignature.TIME_HEADER, millis)
                 .header(ControlSignature.NONCE_HEADER, nonce)
                 .header(ControlSignature.BODY_HEADER, ControlSignature.digest(call.body()))

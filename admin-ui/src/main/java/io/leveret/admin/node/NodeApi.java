@@ -86,16 +86,17 @@ class NodeApi {
         return queries.list(ControlPath.of("feature-flags"), FeatureView.class);
     }
 
-    /** All feature flags are always on, so there is nothing to do. */
+    /** Only a flag that is off is a change. Nodes of release 0.2.0 have none, and lack the path. */
     @PutMapping("/feature-flags/{name}/enable")
     @Needs(Tag.ADMINISTRATOR)
     ResponseEntity<Object> enable(@PathVariable String name) {
-        boolean isKnown = queries.list(ControlPath.of("feature-flags"), FeatureView.class).stream()
-                .anyMatch(feature -> feature.name().equals(name));
-        if (!isKnown) {
-            throw ApiProblem.badRequest("there is no feature flag '" + name + "'");
-        }
-        return ResponseEntity.noContent().build();
+        FeatureView flag = queries.list(ControlPath.of("feature-flags"), FeatureView.class).stream()
+                .filter(feature -> feature.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ApiProblem.badRequest("there is no feature flag '" + name + "'"));
+        return flag.state().equals("enabled")
+                ? ResponseEntity.noContent().build()
+                : Answers.of(commands.apply(ClusterMutations.enableFeature(name)));
     }
 
     @PostMapping("/rebalance/queues")

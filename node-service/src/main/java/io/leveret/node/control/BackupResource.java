@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
 import java.io.ByteArrayOutputStream;
@@ -79,6 +80,7 @@ final class BackupResource {
 
     private Answer read(ControlRequest request) {
         QueuePlacement queue = placement(request);
+        resources.require(Feature.QUEUE_BACKUP);
         ControlScope scope = resources.scope();
         QueuePage.Cursor from =
                 request.json().isEmpty() ? QueuePage.Cursor.first(queue) : request.json(QueuePage.Cursor.class);

@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.UserName;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import jakarta.servlet.http.HttpServlet;
@@ -48,6 +49,7 @@ final class ControlServlet extends HttpServlet {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         response.setHeader(Receivers.HEADER, guard.receiver());
+        response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
         try (RequestMemory.Share share = memory.share()) {
             write(answered(request, share), response);
         }
@@ -87,6 +89,12 @@ final class ControlServlet extends HttpServlet {
                         header(request, ControlSignature.NONCE_HEADER)),
                 digest,
                 header(request, ControlSignature.SIGNATURE_HEADER));
+        int version = ControlVersion.of(request.getHeader(ControlVersion.HEADER));
+        if (!ControlVersion.isSupported(version)) {
+            throw ControlRefusal.badRequest(
+                    "the caller has version " + version + " of the control API, and this node has "
+                            + ControlVersion.CURRENT + ". Use programs that are at most one release apart");
+        }
         byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);

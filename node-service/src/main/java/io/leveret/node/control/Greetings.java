@@ -4,6 +4,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
@@ -11,6 +12,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,13 +36,18 @@ public final class Greetings {
         this.peers = peers;
     }
 
-    /** A greeting as JSON. */
-    record Body(String node, @Nullable String cluster, List<String> members) {
-        static Body of(Greeting greeting) {
+    /** A greeting as JSON, with the feature flags that are on. Release 0.2.0 sends none. */
+    record Body(
+            String node,
+            @Nullable String cluster,
+            List<String> members,
+            @Nullable List<String> features) {
+        static Body of(Greeting greeting, List<String> features) {
             return new Body(
                     greeting.node().value(),
                     greeting.clusterId(),
-                    greeting.members().stream().map(MemberAddress::toString).toList());
+                    greeting.members().stream().map(MemberAddress::toString).toList(),
+                    features);
         }
     }
 
@@ -97,6 +104,10 @@ public final class Greetings {
                     control + " says: " + json.path("reason").asString("nothing"));
         }
         Body body = Json.convert(json, Body.class);
+        List<String> unknown = Feature.unknown(Objects.requireNonNullElse(body.features(), List.of()));
+        if (!unknown.isEmpty()) {
+            throw new IllegalStateException(Feature.refusal("the cluster of " + body.node(), unknown));
+        }
         return new Greeting(
                 new NodeName(body.node()),
                 body.cluster(),

@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.shovel.ShovelReader;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +53,9 @@ final class ImportedSettings {
 
     private void globalParameter(ImportEntry entry) {
         String name = entry.text(NAME);
-        if (ParameterResource.isHidden(name)) {
+        if (FeatureFlags.owns(name)) {
+            entry.skip("each cluster sets its own feature flags");
+        } else if (ParameterResource.isHidden(name)) {
             entry.skip("only 'leveretctl migrate start' starts a migration");
         } else {
             Object value = Json.value(entry.json().path(VALUE));

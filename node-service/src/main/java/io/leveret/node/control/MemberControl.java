@@ -18,6 +18,12 @@ public interface MemberControl {
      */
     Greeting greeting();
 
+    /** What this process knows of the members, in any state. */
+    KnownMembers known();
+
+    /** The feature flags that a node must know to join this one. */
+    List<String> features();
+
     /**
      * Takes this node out of its cluster, and deletes its data.
      *

@@ -67,7 +67,9 @@ final class NodeResource {
         String member = request.query().get("of");
         return answered(() -> {
             Greeting own = resources.node().member().greeting();
-            return Answer.of(Greetings.Body.of(member == null ? own : greetingOf(member, own.members())));
+            return Answer.of(Greetings.Body.of(
+                    member == null ? own : greetingOf(member, own.members()),
+                    resources.node().member().features()));
         });
     }
 

@@ -2,7 +2,6 @@ package io.leveret.node.control;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.view.CounterSet;
-import io.leveret.model.view.FeatureView;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
@@ -29,18 +28,6 @@ final class OverviewResource {
 
     static final String PRODUCT = "Leveret";
 
-    private static final List<FeatureView> FEATURES = List.of(
-            feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
-            feature("drop_unroutable_metric", "Count unroutable publishes to be dropped in stats"),
-            feature("empty_basic_get_metric", "Count AMQP `basic.get` on empty queues in stats"),
-            feature(
-                    "implicit_default_bindings",
-                    "Default bindings are now implicit, instead of being stored in the database"),
-            feature("maintenance_mode_status", "Maintenance mode status"),
-            feature("quorum_queue", "Support queues of type `quorum`"),
-            feature("user_limits", "Configure connection and channel limits for a user"),
-            feature("virtual_host_metadata", "Virtual host metadata (description, tags, etc)"));
-
     private final Resources resources;
 
     OverviewResource(Resources resources) {
@@ -50,12 +37,7 @@ final class OverviewResource {
     void addTo(Routes routes) {
         routes.add("GET", "overview", this::overview)
                 .add("GET", "nodes", request -> Answer.of(nodes(request)))
-                .add("GET", "nodes/{}", this::node)
-                .add("GET", "feature-flags", request -> Answer.of(FEATURES));
-    }
-
-    private static FeatureView feature(String name, String description) {
-        return new FeatureView(name, description, "", "enabled", "stable", "rabbit");
+                .add("GET", "nodes/{}", this::node);
     }
 
     private Answer overview(ControlRequest request) {

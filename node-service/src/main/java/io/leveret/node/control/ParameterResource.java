@@ -9,6 +9,7 @@ import io.leveret.model.view.ParameterView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostSettings;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.federation.UpstreamReader;
 import io.leveret.node.migration.Migration;
 import io.leveret.node.shovel.ShovelReader;
@@ -73,9 +74,9 @@ final class ParameterResource {
                 .toList();
     }
 
-    /** A migration has passwords of the other cluster. */
+    /** A migration has passwords of the other cluster. Only nodes may set feature flags. */
     static boolean isHidden(String global) {
-        return global.equals(Migration.PARAMETER);
+        return global.equals(Migration.PARAMETER) || FeatureFlags.owns(global);
     }
 
     private String shownGlobal(ControlRequest request) {

@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.NodeClock;
@@ -90,6 +91,7 @@ final class PeerControl {
                 .timeout(ANSWER)
                 .method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()))
                 .header("Content-Type", "application/json")
+                .header(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT))
                 .header(ControlSignature.TIME_HEADER, millis)
                 .header(ControlSignature.NONCE_HEADER, nonce)
                 .header(ControlSignature.BODY_HEADER, ControlSignature.digest(request.body()))

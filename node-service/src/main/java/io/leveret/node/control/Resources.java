@@ -1,11 +1,15 @@
 package io.leveret.node.control;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import java.util.List;
 
 /** The parts that all resources share: the running broker, and methods to change definitions. */
 final class Resources {
@@ -22,6 +26,10 @@ final class Resources {
 
     Greetings greetings() {
         return new Greetings(peers);
+    }
+
+    PeerControl peers() {
+        return peers;
     }
 
     NodeControl node() {
@@ -92,5 +100,19 @@ final class Resources {
             throw ControlRefusal.notFound();
         }
         return image;
+    }
+
+    /** Returns when the flag is on. Refuses the request while a member is too old for it. */
+    void require(Feature feature) {
+        if (new FeatureFlags(scope().store().cluster()).isEnabled(feature)) {
+            return;
+        }
+        List<NodeName> lacking = new FeatureFlags(cluster().image()).lacking(feature);
+        if (!lacking.isEmpty()) {
+            throw ControlRefusal.badRequest(
+                    "the feature flag " + feature.flag() + " is off, because " + lacking
+                            + " have not started with a release that knows it. Upgrade or forget them, and it switches on by itself");
+        }
+        change(FeatureFlags.enabling(feature.flag()));
     }
 }

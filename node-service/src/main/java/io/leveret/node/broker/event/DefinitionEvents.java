@@ -3,10 +3,10 @@ package io.leveret.node.broker.event;
 import io.leveret.node.broker.definitions.AuthoredChange;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,17 +19,17 @@ public final class DefinitionEvents {
 
     private final BrokerEvents events;
     private final Executor executor;
-    private final Set<String> hidden;
+    private final Predicate<String> hidden;
     private final AtomicLong dropped = new AtomicLong();
 
     /**
      * @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue
      * @param hidden names of global parameters that have no events
      */
-    public DefinitionEvents(BrokerEvents events, Executor executor, Set<String> hidden) {
+    public DefinitionEvents(BrokerEvents events, Executor executor, Predicate<String> hidden) {
         this.events = events;
         this.executor = executor;
-        this.hidden = Set.copyOf(hidden);
+        this.hidden = hidden;
     }
 
     /** This node has proposed the change, and it has taken effect. */
@@ -59,7 +59,7 @@ public final class DefinitionEvents {
      *
      * @param hidden names of global parameters that have no events
      */
-    static List<BrokerEvent> of(AuthoredChange change, Set<String> hidden) {
+    static List<BrokerEvent> of(AuthoredChange change, Predicate<String> hidden) {
         EventList list = new EventList(change.author());
         SettingEvents settings = new SettingEvents(list, change.before(), change.after());
         AccessEvents access = new AccessEvents(list, change.before(), change.after());

@@ -7,12 +7,12 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostSettings;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The events of vhosts, policies and parameters. */
@@ -103,7 +103,7 @@ final class SettingEvents {
     }
 
     /** Parameters of vhosts and of the cluster. @param hidden names of global parameters that have no events */
-    void ofParameters(Collection<String> hidden) {
+    void ofParameters(Predicate<String> hidden) {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
@@ -119,12 +119,12 @@ final class SettingEvents {
                 after.globalParameters().entrySet(),
                 Map.Entry::getKey,
                 (earlier, each) -> {
-                    if (!hidden.contains(each.getKey())) {
+                    if (!hidden.test(each.getKey())) {
                         events.add("parameter.set", parameter(null, GLOBAL, each.getKey(), each.getValue()));
                     }
                 },
                 each -> {
-                    if (!hidden.contains(each.getKey())) {
+                    if (!hidden.test(each.getKey())) {
                         events.add("parameter.cleared", parameter(null, GLOBAL, each.getKey(), null));
                     }
                 });

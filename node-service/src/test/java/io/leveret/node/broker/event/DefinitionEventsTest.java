@@ -28,7 +28,6 @@ import io.leveret.node.runtime.SystemClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +47,7 @@ class DefinitionEventsTest {
                 .isFalse();
         AuthoredChange authored = new AuthoredChange("ann", applied.delta(), image, applied.image());
         image = applied.image();
-        return DefinitionEvents.of(authored, Set.of("secret plan")).stream()
+        return DefinitionEvents.of(authored, "secret plan"::equals).stream()
                 .map(DefinitionEventsTest::shown)
                 .toList();
     }
@@ -177,7 +176,7 @@ class DefinitionEventsTest {
                     }
                     waiting.add(task);
                 },
-                Set.of());
+                name -> false);
         VhostName main = PredeclaredExchanges.EVENTS.vhost();
         DefinitionChange.Applied applied =
                 new DefinitionChange.PutVhost(new VhostDefinition(V, "", List.of())).applyTo(DefinitionsImage.EMPTY);

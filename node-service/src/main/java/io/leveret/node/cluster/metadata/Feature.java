@@ -1,0 +1,50 @@
+package io.leveret.node.cluster.metadata;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * Something that works only when all members of a cluster know it: see docs/upgrading.md. The names are stored, so a
+ * constant is never renamed or removed.
+ */
+public enum Feature {
+    /** An older leader does not give the messages of its queue. */
+    QUEUE_BACKUP("Back up the messages of queues");
+
+    private final String description;
+
+    Feature(String description) {
+        this.description = description;
+    }
+
+    /** The name for operators and in the metadata. */
+    public String flag() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /** All flags that this release knows. */
+    static List<String> flags() {
+        return Stream.of(values()).map(Feature::flag).toList();
+    }
+
+    /** Those of the flags that come from a later release. */
+    public static List<String> unknown(Collection<String> flags) {
+        return flags.stream().filter(each -> !flags().contains(each)).toList();
+    }
+
+    /**
+     * Tells an operator why this node keeps away from something.
+     *
+     * @param user the cluster or the data that has the flags
+     */
+    public static String refusal(String user, List<String> unknown) {
+        return user + " uses the feature flags " + unknown + " of a later release of Leveret."
+                + " Run this node with that release: see docs/upgrading.md";
+    }
+}

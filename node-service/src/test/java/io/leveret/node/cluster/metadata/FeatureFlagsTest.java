@@ -1,0 +1,80 @@
+package io.leveret.node.cluster.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class FeatureFlagsTest {
+    private static final NodeName A = new NodeName("a");
+    private static final NodeName B = new NodeName("b");
+    private static final Feature FEATURE = Feature.QUEUE_BACKUP;
+
+    private FeatureFlags flags = new FeatureFlags(ClusterImage.EMPTY);
+
+    private void apply(ClusterCommand command) {
+        flags = new FeatureFlags(
+                flags.image().apply(flags.image().index() + 1, command).image());
+    }
+
+    private void startOld(NodeName node, long boot) {
+        apply(new ClusterCommand.NodeUp(node, boot, new UUID(1, 1), false, Set.of()));
+    }
+
+    private void startNew(NodeName node, long boot) {
+        startOld(node, boot);
+        work(node, boot);
+        work(node, boot);
+        assertThat(flags.due(node, boot, "new")).isEmpty();
+    }
+
+    private void work(NodeName node, long boot) {
+        flags.due(node, boot, "new").forEach(each -> apply(new ClusterCommand.Define(each)));
+    }
+
+    @Test
+    void aFlagWaitsForANodeThatWentBackToTheOldRelease() {
+        startOld(B, 1);
+        startNew(A, 1);
+        startOld(A, 2);
+        startNew(B, 2);
+        assertThat(flags.enabled()).isEmpty();
+        assertThat(flags.lacking(FEATURE)).containsExactly(A);
+        assertThat(flags.version(A)).isNull();
+        assertThat(flags.due(A, 1, "new")).as("an earlier process has no say").isEmpty();
+
+        startNew(A, 3);
+        assertThat(flags.isEnabled(FEATURE)).isTrue();
+    }
+
+    @Test
+    void anOldNodeThatIsDownKeepsAFlagOffUntilItIsForgotten() {
+        startOld(B, 1);
+        apply(new ClusterCommand.NodeDown(B, 1));
+        startNew(A, 1);
+        assertThat(flags.enabled()).isEmpty();
+
+        apply(new ClusterCommand.ForgetNode(B));
+        work(A, 1);
+        assertThat(flags.isEnabled(FEATURE)).isTrue();
+    }
+
+    @Test
+    void aMemberCountsBeforeItsFirstStartAndLeavesNothingBehind() {
+        apply(new ClusterCommand.PutAddress(MemberAddress.parse("b=nowhere.invalid"), List.of()));
+        startNew(A, 1);
+        assertThat(flags.enabled()).isEmpty();
+
+        startNew(B, 1);
+        apply(new ClusterCommand.NodeDown(B, 1));
+        apply(new ClusterCommand.ForgetNode(B));
+        work(A, 1);
+        assertThat(flags.image().definitions().globalParameters())
+                .containsKey("leveret-release:a")
+                .doesNotContainKey("leveret-release:b");
+    }
+}

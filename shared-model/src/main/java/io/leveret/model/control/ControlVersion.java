@@ -1,0 +1,26 @@
+package io.leveret.model.control;
+
+import org.jspecify.annotations.Nullable;
+
+/** The version of the control API. Requests and answers carry it. Two versions work together if they are neighbours. */
+public final class ControlVersion {
+    public static final String HEADER = "Leveret-Api";
+
+    /** Raised by one in each release that changes the API. */
+    public static final int CURRENT = 2;
+
+    /** Release 0.2.0 sends no header. */
+    private static final int FIRST = 1;
+
+    private ControlVersion() {}
+
+    /** The version of the other side, from its header. */
+    public static int of(@Nullable String header) {
+        return header != null && header.matches("[0-9]{1,9}") ? Integer.parseInt(header) : FIRST;
+    }
+
+    /** Whether this release works with that version. */
+    public static boolean isSupported(int version) {
+        return Math.abs(version - CURRENT) <= 1;
+    }
+}
