@@ -42,6 +42,7 @@ final class Cluster extends BrokerCluster {
     private final int adminPort;
     private final Map<String, String> settings;
     private final @Nullable Lab lab;
+    private Path programs = HOME;
 
     private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls, int metrics) {}
 
@@ -110,9 +111,26 @@ final class Cluster extends BrokerCluster {
     /** The same, with each node on a machine of its own in the lab, or all on this machine without one. */
     static Cluster start(String name, int count, Map<String, String> settings, @Nullable Lab lab)
             throws IOException, InterruptedException {
+        return started(new Cluster(name, count, settings, lab));
+    }
+
+    /** Starts nodes and admin of another checkout, whose programs are packaged. */
+    static Cluster startFrom(Path checkout, String name, int count) throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count, Map.of(), null);
+        cluster.useProgramsOf(checkout);
+        return started(cluster);
+    }
+
+    /** Nodes, admin and commands that start from now on are those of this checkout. */
+    void useProgramsOf(Path checkout) {
+        programs = checkout;
+    }
+
+    private static Cluster started(Cluster cluster) throws IOException, InterruptedException {
         // Two clusters at a time would slow each other down.
         endShared();
-        Cluster cluster = new Cluster(name, count, settings, lab);
+        int count = cluster.nodes.size();
+        Lab lab = cluster.lab;
         boolean isUsable = false;
         try {
             for (int i = 1; i <= count; i++) {
@@ -121,7 +139,7 @@ final class Cluster extends BrokerCluster {
                 }
                 cluster.launch(i);
             }
-            cluster.launchAdmin();
+            cluster.launchAdmin(IntStream.rangeClosed(1, count));
             for (int i = 1; i <= count; i++) {
                 cluster.awaitUsable(i);
             }
@@ -199,7 +217,7 @@ final class Cluster extends BrokerCluster {
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
             environment.put("LEVERET_TLS_PORT", String.valueOf(own.tls()));
         }
-        environment.put("LEVERET_JAR", NodeProgram.jar());
+        environment.put("LEVERET_JAR", programs.equals(HOME) ? NodeProgram.jar() : jar(programs, "node-service"));
         if (lab != null) {
             environment.put("LEVERET_CLUSTER_INTERFACE", host(node));
             environment.put("LEVERET_GUEST_REMOTE", "true");
@@ -207,7 +225,15 @@ final class Cluster extends BrokerCluster {
         run("rabbit" + node, lab == null ? List.of() : lab.on(node), "bin/run-node", environment);
     }
 
-    private void launchAdmin() throws IOException {
+    /** Replaces the admin by one that asks only these nodes. */
+    void restartAdmin(int... asked) throws IOException, InterruptedException {
+        process("admin").destroy();
+        assertThat(process("admin").waitFor(60, TimeUnit.SECONDS)).isTrue();
+        launchAdmin(IntStream.of(asked));
+        awaitReady("admin", LOOPBACK, adminPort);
+    }
+
+    private void launchAdmin(IntStream asked) throws IOException {
         Map<String, String> environment = new HashMap<>();
         environment.put("LEVERET_ADMIN_PORT", String.valueOf(adminPort));
         environment.put("LEVERET_DATA", folder().resolve("admin").toString());
@@ -215,17 +241,16 @@ final class Cluster extends BrokerCluster {
                 "LEVERET_NODES",
                 String.join(
                         ",",
-                        IntStream.rangeClosed(1, nodes.size())
-                                .mapToObj(node -> host(node) + ":" + controlPort(node))
+                        asked.mapToObj(node -> host(node) + ":" + controlPort(node))
                                 .toList()));
-        environment.put("LEVERET_JAR", jar("admin-ui"));
+        environment.put("LEVERET_JAR", jar(programs, "admin-ui"));
         run("admin", List.of(), "bin/run-admin", environment);
     }
 
     private void run(String name, List<String> prefix, String script, Map<String, String> environment)
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
-        command.add(HOME.resolve(script).toString());
+        command.add(programs.resolve(script).toString());
         environment.put("LEVERET_SECRET_FILE", secret.toString());
         run(name, command, environment);
     }
@@ -338,7 +363,7 @@ final class Cluster extends BrokerCluster {
     /** Runs leveretctl against a node. */
     Output ctl(int node, String... words) throws Exception {
         List<String> command =
-                new ArrayList<>(List.of(HOME.resolve("bin/leveretctl").toString(), "-n", name(node)));
+                new ArrayList<>(List.of(programs.resolve("bin/leveretctl").toString(), "-n", name(node)));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("LEVERET_SECRET_FILE", secret.toString());
@@ -354,7 +379,11 @@ final class Cluster extends BrokerCluster {
 
     /** The packaged program of a module. */
     static String jar(String module) {
-        try (var files = Files.list(HOME.resolve(module).resolve("target"))) {
+        return jar(HOME, module);
+    }
+
+    private static String jar(Path checkout, String module) {
+        try (var files = Files.list(checkout.resolve(module).resolve("target"))) {
             return files.map(Path::toString)
                     .filter(each -> each.contains("/" + module + "-") && each.endsWith(".jar"))
                     .findFirst()
