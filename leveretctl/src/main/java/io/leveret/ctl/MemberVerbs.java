@@ -23,6 +23,15 @@ final class MemberVerbs {
                         1,
                         1,
                         MemberVerbs::join),
+                new Verb(
+                        "rename_cluster_node",
+                        GROUP,
+                        "Lets the node keep its data under another name",
+                        "<oldnode1> <newnode1> [oldnode2] [newnode2] ...",
+                        List.of(),
+                        2,
+                        Integer.MAX_VALUE,
+                        MemberVerbs::rename),
                 Verb.plain(
                         "reset",
                         GROUP,
@@ -69,6 +78,28 @@ final class MemberVerbs {
         if (change(call, "join_cluster", Map.of("control", other.host() + ":" + other.port()))
                 .has("already_member")) {
             call.print("The node is already a member of this cluster");
+        }
+    }
+
+    private static void rename(Call call) {
+        List<String> names = call.arguments().stream()
+                .map(each -> call.addressOf(each).node())
+                .toList();
+        if (names.size() % 2 != 0) {
+            throw UsageFailure.badArgument("Argument list should contain even number of nodes");
+        }
+        requireStopped(call);
+        for (int i = 0; i < names.size(); i += 2) {
+            String from = names.get(i);
+            String to = names.get(i + 1);
+            if (from.equals(call.node())) {
+                change(call, "rename", Map.of("name", to));
+                call.print("End the process of " + from + ", and start it as " + to + " with the same data folder");
+            } else {
+                call.print(
+                        "Renaming " + from
+                                + " has no effect here, because a node tells its new name itself. Run the command there, on one node at a time");
+            }
         }
     }
 

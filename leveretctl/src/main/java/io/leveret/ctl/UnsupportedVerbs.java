@@ -31,7 +31,6 @@ final class UnsupportedVerbs {
         add(verbs, QUORUM, "add_member", "delete_member", "grow", "shrink", "peek", "reclaim_quorum_memory");
         add(verbs, QUORUM, "quorum_status", "stream_status");
         add(verbs, "A node learns the members from the Raft leader, which calls it", "update_cluster_nodes");
-        add(verbs, "A node keeps its name. 'reset' it, and let it join under the new one", "rename_cluster_node");
         add(verbs, LOG, "log_tail", "log_tail_stream");
         add(verbs, "This command does not rotate logs anymore [deprecated]", "rotate_logs");
         add(verbs, "The log level of a node cannot change while it runs", "set_log_level");

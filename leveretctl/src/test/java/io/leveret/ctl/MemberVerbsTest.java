@@ -28,6 +28,15 @@ class MemberVerbsTest extends CtlTest {
     }
 
     @Test
+    void aNodeTakesOnlyItsOwnNewName() {
+        answers.put("GET /node/process", "200 {\"state\":\"stopped\"}");
+        answers.put("POST /node/process/rename", "200 {}");
+        assertThat(run("rename_cluster_node", "x@a", "x@b", "x@c").status()).isNotZero();
+        assertThat(run("rename_cluster_node", "x@a", "x@b").out()).contains("x@a has no effect here");
+        assertThat(requests).noneMatch(each -> each.startsWith("POST"));
+    }
+
+    @Test
     void onlyAStoppedNodeForgetsAnotherOffline() {
         answers.put("GET /node/process", "200 {\"state\":\"paused\"}");
         assertThat(run("forget_cluster_node", "--offline", "rabbit@mq2").status())

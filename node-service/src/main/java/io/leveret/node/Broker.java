@@ -25,8 +25,10 @@ import io.leveret.node.cluster.metadata.FeatureFile;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.FeatureKeeper;
 import io.leveret.node.cluster.metadata.MajorityListener;
+import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.cluster.metadata.Renaming;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
@@ -357,6 +359,7 @@ final class Broker {
             await(store.propose(new ClusterCommand.PutAddress(config.self(), voters))
                     .handle((outcome, failure) -> true));
         }
+        Renaming.finish(MetadataFolder.in(data.path()), store, abandoned);
         open(new RosterKeeper(store, new RosterFile(data.path()), roster.clusterId(), this::linkTo, faults));
         return seen;
     }

@@ -8,12 +8,14 @@ import io.leveret.node.cluster.discovery.OwnerFile;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.Renaming;
 import io.leveret.node.control.Greetings;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +68,7 @@ final class ClusterEntry {
         return roster.isEmpty() && hasLog() ? Optional.of(new Roster(Roster.NO_ID, config.members())) : roster;
     }
 
-    /** Why the last round of the search found no cluster; empty before the first one. */
+    /** Why {@link #find} waits for other nodes; empty if it does not. */
     String obstacle() {
         return obstacle;
     }
@@ -91,11 +94,13 @@ final class ClusterEntry {
 
     /** Returns when the node belongs to a cluster. That may take until other nodes have started. */
     void find() throws IOException {
+        obstacle = "";
         stored().ifPresent(this::warnIfSettingsLeadElsewhere);
         if (stored().isEmpty()) {
             findFirst();
         }
         claim();
+        obstacle = "";
     }
 
     private void warnIfSettingsLeadElsewhere(Roster roster) {
@@ -123,6 +128,9 @@ final class ClusterEntry {
         OwnerFile.Owner self = new OwnerFile.Owner(
                 config.nodeName(),
                 config.clusterInterface() + ":" + config.self().controlPort());
+        if (takeNewName(owners, self)) {
+            return;
+        }
         OwnerFile.Owner last = owners.read().orElse(null);
         Roster roster = stored().orElseThrow();
         if (last != null && !last.node().equals(self.node())) {
@@ -138,6 +146,54 @@ final class ClusterEntry {
                             + " runs already. Give this node another name and an empty data folder, or stop the other one for good");
         }
         owners.write(self);
+    }
+
+    /** Does the part of a {@link Renaming} that comes before the store opens. Returns false if there is none to do. */
+    private boolean takeNewName(OwnerFile owners, OwnerFile.Owner self) throws IOException {
+        Path folder = MetadataFolder.in(config.data());
+        Renaming order = Renaming.read(folder).orElse(null);
+        Roster roster = stored().orElseThrow();
+        if (order == null || !roster.has(order.from())) {
+            return false;
+        }
+        boolean isBegun =
+                owners.read().filter(last -> last.node().equals(order.to())).isPresent();
+        if (!isBegun && self.node().equals(order.from())) {
+            LOG.warn("this node starts as {}, so it is not renamed to {}", order.from(), order.to());
+            Renaming.delete(folder);
+        }
+        if (!self.node().equals(order.to())) {
+            return false;
+        }
+        awaitMajorityFor(order, roster);
+        // From here on the former name cannot use the data.
+        owners.write(self);
+        Roster renamed = roster.without(order.from()).with(config.self());
+        MetadataFolder.prepareNewName(new PartSettings(config, renamed, "", null).metadata(config.data()));
+        file.write(renamed);
+        return true;
+    }
+
+    /** Nodes that all gave up their names at once would have no voters left. While they wait here, they can go back. */
+    private void awaitMajorityFor(Renaming order, Roster roster) throws IOException {
+        int size = roster.members().size();
+        OtherSide others = new OtherSide(config, clock, randomness);
+        while (size > 1 && others.ask(roster, Set.of(order.from())).join().size() <= size / 2) {
+            pause(List.of("a majority must run without this node to rename it. A start as " + order.from()
+                    + " withdraws the order"));
+        }
+        Set<String> addresses = roster.without(order.from()).members().stream()
+                .map(MemberAddress::control)
+                .collect(Collectors.toSet());
+        for (Greeting each : ask(addresses, new ArrayList<>())) {
+            Roster theirs = each.cluster()
+                    .filter(other -> other.clusterId().equals(roster.clusterId()))
+                    .orElse(roster);
+            if (theirs.has(order.to()) || !theirs.has(order.from())) {
+                throw new IOException("since rename_cluster_node, the cluster has got another " + order.to()
+                        + " or has forgotten " + order.from() + ". Start this node under its former name");
+            }
+        }
     }
 
     /**

@@ -105,7 +105,7 @@ final class MemberStatus {
 
     private String toStart(String obstacle) {
         if (store == null) {
-            return roster == null && !obstacle.isEmpty() ? "a cluster: " + obstacle : "its data to be read";
+            return obstacle.isEmpty() ? "its data to be read" : "a cluster: " + obstacle;
         }
         if (roles.equals(RaftRoles.UNKNOWN)) {
             return "the nodes " + controls.keySet() + ": all to found a cluster, or a majority to let it join";

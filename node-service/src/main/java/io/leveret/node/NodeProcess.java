@@ -10,6 +10,7 @@ import io.leveret.node.cluster.metadata.ForceBoot;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.MetadataSettings;
+import io.leveret.node.cluster.metadata.Renaming;
 import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.KnownMembers;
@@ -328,6 +329,17 @@ final class NodeProcess implements NodeControl, MemberControl {
         }
         whileStopped(() -> {
             force(Set.of(node));
+            return true;
+        });
+    }
+
+    @Override
+    public void rename(NodeName to) {
+        whileStopped(() -> {
+            if (!entry.hasLog()) {
+                throw new IOException("this node has no data. Just start it under the new name");
+            }
+            withFolder(() -> new Renaming(config.nodeName(), to).store(metadata()));
             return true;
         });
     }

@@ -45,7 +45,7 @@ abstract class WholeNodesTest {
 
     final Queue<String> fatal = new ConcurrentLinkedQueue<>();
     final List<Node> nodes = new ArrayList<>();
-    final Iterator<Integer> ports = FreePorts.choose(20).iterator();
+    final Iterator<Integer> ports = FreePorts.choose(30).iterator();
     final ExecutorService threads = Executors.newCachedThreadPool();
 
     final class Node {

@@ -53,6 +53,13 @@ public interface MemberControl {
     void forgetOffline(NodeName node);
 
     /**
+     * Lets the next process use the data of this node under another name.
+     *
+     * @throws IllegalStateException says what stands in the way
+     */
+    void rename(NodeName to);
+
+    /**
      * What this node's cluster knows of another node.
      *
      * @throws IllegalStateException when this node does not serve with a majority

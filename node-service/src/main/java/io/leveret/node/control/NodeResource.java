@@ -32,6 +32,7 @@ final class NodeResource {
                 .add("POST", "node/process/reset", request -> reset(false))
                 .add("POST", "node/process/force_reset", request -> reset(true))
                 .add("POST", "node/process/join_cluster", this::join)
+                .add("POST", "node/process/rename", this::rename)
                 .add(
                         "GET",
                         "node/listeners",
@@ -117,6 +118,11 @@ final class NodeResource {
                 .join(control)
                 .map(NodeResource::deleted)
                 .orElse(Answer.of(Map.of("already_member", true))));
+    }
+
+    private Answer rename(ControlRequest request) {
+        NodeName name = new NodeName(request.required("name").asString(""));
+        return acted(() -> resources.node().member().rename(name));
     }
 
     private static Answer deleted(List<QueueName> queues) {

@@ -28,6 +28,13 @@ public record Roster(String clusterId, List<MemberAddress> members) {
         return members.stream().anyMatch(each -> each.name().equals(node));
     }
 
+    /** The roster without a member. */
+    public Roster without(NodeName node) {
+        return new Roster(
+                clusterId,
+                members.stream().filter(each -> !each.name().equals(node)).toList());
+    }
+
     /** The roster with a further member, or with the present address of one. */
     public Roster with(MemberAddress member) {
         return new Roster(

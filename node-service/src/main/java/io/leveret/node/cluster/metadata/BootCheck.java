@@ -29,7 +29,10 @@ final class BootCheck {
      * @throws IOException when this start must not go on
      */
     static void whenCaughtUp(MetadataSettings settings, NodeIdentity identity, ClusterImage image) throws IOException {
-        ClusterNode known = image.node(settings.node());
+        ClusterNode known = image.node(Renaming.read(settings.folder())
+                .map(Renaming::from)
+                .filter(image::isMember)
+                .orElse(settings.node()));
         if (known == null || known.boot() < identity.boot()) {
             return;
         }

@@ -58,6 +58,12 @@ public sealed interface ClusterCommand {
     record LeaveCluster(NodeName node) implements ClusterCommand {}
 
     /**
+     * A node keeps its number and its replicas under another name. It proposes this itself, before its {@link NodeUp}.
+     * Needs {@link Feature#NODE_RENAMING}.
+     */
+    record RenameNode(NodeName from, NodeName to) implements ClusterCommand {}
+
+    /**
      * A node says where it can be reached.
      *
      * @param founders all voters as this node knows them; they count only while the cluster has no addresses

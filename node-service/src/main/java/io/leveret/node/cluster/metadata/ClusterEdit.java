@@ -117,6 +117,13 @@ final class ClusterEdit {
         addresses = addresses.plus(member.name(), member);
     }
 
+    void remove(NodeName node) {
+        nodes = nodes.minus(node);
+        addresses = addresses.minus(node);
+        results = results.minus(node);
+        nodesChanged.add(node);
+    }
+
     void put(ClusterNode node) {
         nodes = nodes.plus(node.name(), node);
         nodesChanged.add(node.name());

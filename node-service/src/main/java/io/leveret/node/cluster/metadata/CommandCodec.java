@@ -28,6 +28,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
 import io.leveret.node.cluster.metadata.ClusterCommand.Rebuild;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
+import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
 import io.leveret.node.cluster.metadata.ClusterCommand.Shrink;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
@@ -215,6 +216,14 @@ final class CommandCodec {
                 in -> new PutAddress(
                         MemberAddress.parse(in.getText()), list(in, from -> MemberAddress.parse(from.getText()))));
         form(13, LeaveCluster.class, (out, c) -> out.putText(c.node().value()), in -> new LeaveCluster(node(in)));
+        form(
+                14,
+                RenameNode.class,
+                (out, c) -> {
+                    out.putText(c.from().value());
+                    out.putText(c.to().value());
+                },
+                in -> new RenameNode(node(in), node(in)));
     }
 
     private static void tasks() {

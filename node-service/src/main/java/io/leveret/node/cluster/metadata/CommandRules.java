@@ -27,6 +27,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
 import io.leveret.node.cluster.metadata.ClusterCommand.Rebuild;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
+import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
 import io.leveret.node.cluster.metadata.ClusterCommand.Shrink;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
@@ -55,6 +56,7 @@ final class CommandRules {
             rule(SetDraining.class, NodeRules::setDraining),
             rule(ForgetNode.class, NodeRules::forget),
             rule(LeaveCluster.class, NodeRules::leave),
+            rule(RenameNode.class, NodeRules::rename),
             rule(PutAddress.class, NodeRules::putAddress),
             rule(Open.class, CommandRules::open),
             rule(Join.class, CommandRules::join),

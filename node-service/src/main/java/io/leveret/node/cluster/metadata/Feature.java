@@ -11,7 +11,10 @@ import java.util.stream.Stream;
  */
 public enum Feature {
     /** An older leader does not give the messages of its queue. */
-    QUEUE_BACKUP("Back up the messages of queues");
+    QUEUE_BACKUP("Back up the messages of queues"),
+
+    /** An older node cannot apply {@link ClusterCommand.RenameNode}. */
+    NODE_RENAMING("Give a node another name");
 
     private final String description;
 

@@ -152,7 +152,8 @@ public final class ForceBoot {
         return groupFolder.resolve("current").resolve(CONFIGURATION);
     }
 
-    private static void voteAlone(MetadataSettings settings, Path group) throws IOException {
+    /** Makes this node the only voter of a closed group. */
+    static void voteAlone(MetadataSettings settings, Path group) throws IOException {
         AtomicFile file = new AtomicFile(configuration(group));
         LogEntryProto[] last = {
             LogEntryProto.parseFrom(file.read().orElseThrow(() -> new IOException("no " + CONFIGURATION)))

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * no data, and some voter does not answer --------> ask again
  * no data, and the node was told to join ----------> it never begins with the list of voters
  * has data, and a new address --------------------> the leader removes this node from the voters, and adds it again
+ * has data, and a new name -----------------------> the leader removes the former name, and adds the new one
  * data was damaged, and no other voter has any ---> ask again; an operator must restore it
  * </pre>
  *
@@ -97,6 +98,11 @@ final class GroupFormation {
     /** Notes that this node joins a cluster that exists, so that it never takes part in forming a new one. */
     static void joining(Path folder) throws IOException {
         new AtomicFile(folder.resolve(FILE)).write(JOINING.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Notes that this node has data, and must ask for its vote. */
+    static void rejoining(Path folder) throws IOException {
+        new AtomicFile(folder.resolve(FILE)).write(EMPTY.getBytes(StandardCharsets.UTF_8));
     }
 
     private boolean isNoted(String word) throws IOException {
@@ -225,8 +231,9 @@ final class GroupFormation {
             if (voters == null) {
                 return;
             }
-            if (voters.hasElsewhere(raft.selfPeer())) {
-                raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+            RaftPeerId outdated = outdatedSelf(voters);
+            if (outdated != null) {
+                raft.vote(voters.leader(), voters.current(), voters.without(outdated));
                 return;
             }
             if (!voters.has(raft.self())) {
@@ -235,6 +242,17 @@ final class GroupFormation {
         }
         raft.candidacy().learner(false);
         isComplete = true;
+    }
+
+    /** This node with a former address or name. That voter goes first, or else one process could vote twice. */
+    private @Nullable RaftPeerId outdatedSelf(Voters voters) throws IOException {
+        if (voters.hasElsewhere(raft.selfPeer())) {
+            return raft.self();
+        }
+        return Renaming.read(settings.folder())
+                .map(each -> RaftPeerId.valueOf(each.from().value()))
+                .filter(voters::has)
+                .orElse(null);
     }
 
     private List<RaftPeer> withSelf(List<RaftPeer> current) {
@@ -289,7 +307,7 @@ final class GroupFormation {
     private void joinAgain(String why) {
         LOG.warn("this node joins again with its data, because {}", why);
         try {
-            file.write(EMPTY.getBytes(StandardCharsets.UTF_8));
+            rejoining(settings.folder());
             isRecorded = false;
             isComplete = false;
         } catch (IOException e) {

@@ -31,6 +31,19 @@ public final class MetadataFolder {
     }
 
     /**
+     * Prepares a closed store to vote under the new name. It may be repeated until the store has been opened.
+     *
+     * @param settings with the new name
+     */
+    public static void prepareNewName(MetadataSettings settings) throws IOException {
+        if (settings.voters().size() == 1) {
+            ForceBoot.voteAlone(settings, GroupFormation.groupFolder(settings, GenerationFile.read(settings.folder())));
+        } else {
+            GroupFormation.rejoining(settings.folder());
+        }
+    }
+
+    /**
      * Refuses the log of another Raft group. The node would begin an empty log beside it, and then drop the messages of
      * all queues, because that log names none.
      */

@@ -11,6 +11,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.LeaveCluster;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeUp;
 import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
+import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
 import io.leveret.node.cluster.metadata.PlacementEdit.Cause;
@@ -123,10 +124,7 @@ final class NodeRules {
                 finish(queue, placement, lost);
             }
         }
-        edit.nodes = edit.nodes.minus(node);
-        edit.addresses = edit.addresses.minus(node);
-        edit.results = edit.results.minus(node);
-        edit.nodesChanged.add(node);
+        edit.remove(node);
         deleteLost(edit, lost);
         return Outcome.DELETED;
     }
@@ -140,6 +138,37 @@ final class NodeRules {
                 ? forget(edit, new ForgetNode(command.node()))
                 : Outcome.refused(
                         RefusalKind.PRECONDITION_FAILED, "queue " + needing.get(0) + " needs node " + command.node());
+    }
+
+    static Outcome rename(ClusterEdit edit, RenameNode command) {
+        ClusterNode known = edit.nodes.get(command.from());
+        if (known == null) {
+            return noNode(command.from());
+        }
+        if (edit.nodes.containsKey(command.to())) {
+            return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + command.to() + " exists");
+        }
+        if (known.isLive()) {
+            down(edit, known.name(), known.boot(), Cause.FAILURE);
+        }
+        edit.remove(known.name());
+        edit.put(new ClusterNode(
+                command.to(),
+                known.number(),
+                known.storeId(),
+                known.boot(),
+                false,
+                known.isDraining(),
+                known.isWitness(),
+                known.upSince()));
+        for (QueuePlacement placement : edit.placements.values()) {
+            if (placement.replica(known.name()) != null) {
+                PlacementEdit queue = new PlacementEdit(edit, placement);
+                queue.rename(known.name(), command.to());
+                queue.finish();
+            }
+        }
+        return Outcome.UPDATED;
     }
 
     /** See {@link ClusterImage#queuesNeeding}. */

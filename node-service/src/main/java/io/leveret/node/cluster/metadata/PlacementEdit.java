@@ -100,6 +100,14 @@ final class PlacementEdit {
         replicas.add(new Replica(node, cluster.newReplica(), 0, false, false, false));
     }
 
+    /** The node is down, so it is not the leader. */
+    void rename(NodeName from, NodeName to) {
+        change(
+                from,
+                each -> new Replica(
+                        to, each.generation(), each.leftAt(), each.isInSync(), each.isHolder(), each.isAbandoned()));
+    }
+
     void remove(NodeName node) {
         replicas.removeIf(each -> each.node().equals(node));
         if (replicas.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The numbers of the nodes. A number is never given to another node, so a mapping that was true stays true. */
+/** The numbers of the nodes. A number is never given to another node. A node keeps its number when it is renamed. */
 public record NodeNumbers(Map<Integer, NodeName> names, Map<NodeName, Integer> numbers) {
     /** The number of a node that metadata does not know. */
     public static final int UNKNOWN = -1;

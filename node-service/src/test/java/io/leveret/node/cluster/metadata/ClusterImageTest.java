@@ -188,7 +188,9 @@ class ClusterImageTest {
     @Test
     void everyKindOfCommandIsDecodedAsItWasEncoded() {
         Set<Class<?>> kinds = new java.util.HashSet<>();
-        for (ClusterCommand command : commands()) {
+        List<ClusterCommand> all = new ArrayList<>(commands());
+        all.add(new ClusterCommand.RenameNode(n("a"), n("z")));
+        for (ClusterCommand command : all) {
             CommandCodec.Proposal proposal = new CommandCodec.Proposal(op(1, 2, 1), command);
             assertThat(CommandCodec.decode(CommandCodec.encode(proposal))).isEqualTo(proposal);
             kinds.add(command.getClass());
