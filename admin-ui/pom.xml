@@ -11,8 +11,9 @@
   <properties>
     <!-- Two test classes run at a time, each in a process of its own. -->
     <forkCount>2</forkCount>
-    <!-- Java's HTTP server, which stands for a node in tests, otherwise holds each answer back for 40 ms. -->
-    <argLine>-Dsun.net.httpserver.nodelay=true</argLine>
+    <!-- Java's HTTP server, which stands for a node in tests, otherwise holds each answer back for 40 ms.
+         The tests end before the optimising compiler would pay. -->
+    <argLine>-Dsun.net.httpserver.nodelay=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
