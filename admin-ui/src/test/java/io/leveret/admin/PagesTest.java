@@ -6,17 +6,8 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.ImportedObject;
-import io.leveret.model.view.UserLimitsView;
-import io.leveret.model.view.VhostLimitsView;
-import java.io.IOException;
-import java.net.CookieManager;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,39 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.web.util.HtmlUtils;
 
 /** Tests the pages without a browser and without scripts: forms, redirects and permissions. */
-class PagesTest extends AdminTest {
-    private static final Pattern TOKEN = Pattern.compile("name=\"_csrf\" value=\"([^\"]+)\"");
-
-    private final HttpClient http = HttpClient.newBuilder()
-            .cookieHandler(new CookieManager())
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .build();
-
-    @Test
-    void theLoginLeadsToTheRequestedPage() throws Exception {
-        HttpResponse<String> wanted = get("/queues?safety=one_copy");
-        assertThat(wanted.statusCode()).isEqualTo(302);
-        assertThat(wanted.headers().firstValue("location"))
-                .hasValueSatisfying(to -> assertThat(to).endsWith("/login"));
-        HttpResponse<String> in = logIn("guest", "pw");
-        assertThat(in.headers().firstValue("location"))
-                .hasValueSatisfying(to -> assertThat(to).contains("/queues?safety=one_copy"));
-        assertThat(get("/queues?safety=one_copy").body()).contains(">plain<").doesNotContain(">orders.new<");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "guest,wrong,The user name or the password is wrong.",
-        "nosuch,pw,The user name or the password is wrong.",
-        "non,pw,non has none of the tags"
-    })
-    void aRefusedLoginDoesNotRevealWhetherTheNameExists(String user, String password, String sentence)
-            throws Exception {
-        assertThat(logIn(user, password).headers().firstValue("location"))
-                .hasValueSatisfying(to -> assertThat(to).contains("/login"));
-        assertThat(get("/login").body()).contains(sentence);
-    }
-
+class PagesTest extends WithoutBrowserTest {
     @Test
     void everyPageForbidsInlineScript() throws Exception {
         logIn("guest", "pw");
@@ -200,199 +159,6 @@ class PagesTest extends AdminTest {
     }
 
     @Test
-    void limitsShowTheirUseAndCanBeChanged() throws Exception {
-        logIn("guest", "pw");
-        String page = get("/limits").body();
-        assertThat(page).contains("3 of 3", "reached").contains("1 of 1").contains("2 of 50", "room for 48");
-        String token = token(page);
-        NODE.on("PUT /vhost-limits/%2F/max-queues", request -> FakeNode.empty(204));
-        NODE.on("DELETE /user-limits/guest/max-channels", request -> FakeNode.empty(204));
-        Map<String, String> fields = new LinkedHashMap<>(Map.of(
-                "_csrf", token, "kind", "vhost", "owner", "/", "limit", "max-queues", "value", "12", "do", "set"));
-        post("/limits", fields);
-        assertThat(get("/limits").body()).contains("The limit max-queues of virtual host / is 12.");
-        fields.put("value", "many");
-        post("/limits", fields);
-        assertThat(get("/limits").body()).contains("Nothing was changed.").contains("but it is “many”");
-        post(
-                "/limits",
-                Map.of("_csrf", token, "kind", "user", "owner", "guest", "limit", "max-channels", "do", "clear"));
-        assertThat(NODE.changes())
-                .extracting(change -> change.method() + " " + change.target() + change.body())
-                .containsExactly(
-                        "PUT /vhost-limits/%2F/max-queues{\"value\":12}", "DELETE /user-limits/guest/max-channels");
-        assertThat(get("/history").body()).contains("set max-queues of", "clear max-channels of");
-    }
-
-    @Test
-    void shovelsShowWhyTheyWaitAndCanBeChanged() throws Exception {
-        NODE.shows(
-                "/shovels",
-                List.of(
-                        Map.of(
-                                "name", "backup",
-                                "vhost", "/",
-                                "type", "dynamic",
-                                "state", "terminated",
-                                "src_queue", "orders",
-                                "messages_waiting", 12,
-                                "lag_seconds", 1,
-                                "reason", "the user or the password is wrong"),
-                        Map.of(
-                                "name", "fixed",
-                                "vhost", "/",
-                                "type", "static",
-                                "state", "starting",
-                                "defined_in", "/etc/shovels.json on rabbit1@localhost")));
-        logIn("guest", "pw");
-        String page = get("/shovels").body();
-        assertThat(page)
-                .contains("backup", "queue orders", "the user or the password is wrong")
-                .contains("12 messages and 1 second behind")
-                .contains("Static: change it in /etc/shovels.json on rabbit1@localhost")
-                .containsOnlyOnce("value=\"delete\"");
-        NODE.on("PUT /parameters/shovel/%2F/new", request -> FakeNode.empty(201));
-        post(
-                "/shovels",
-                Map.of(
-                        "_csrf",
-                        token(page),
-                        "vhost",
-                        "/",
-                        "name",
-                        "new",
-                        "src-uri",
-                        "amqp://",
-                        "src-queue",
-                        "a",
-                        "dest-uri",
-                        "amqp://b",
-                        "dest-queue",
-                        "",
-                        "do",
-                        "save"));
-        assertThat(NODE.changes())
-                .singleElement()
-                .satisfies(change -> assertThat(change.body())
-                        .contains("\"src-queue\":\"a\"", "\"dest-uri\":\"amqp://b\"")
-                        .doesNotContain("dest-queue"));
-        assertThat(get("/shovels").body()).contains("The shovel new is saved.");
-    }
-
-    @Test
-    void federationShowsLinksAndSavesUpstreams() throws Exception {
-        NODE.shows(
-                "/federation-links",
-                List.of(Map.of(
-                        "type", "queue",
-                        "queue", "orders",
-                        "upstream_queue", "orders",
-                        "vhost", "/",
-                        "upstream", "north",
-                        "id", "0a1b2c3d",
-                        "status", "error",
-                        "error", "the user or the password is wrong",
-                        "uri", "amqp://north")));
-        NODE.shows(
-                "/parameters/federation-upstream",
-                List.of(Map.of(
-                        "component", "federation-upstream",
-                        "vhost", "/",
-                        "name", "north",
-                        "value", Map.of("uri", "amqp://u:secret@north"))));
-        logIn("guest", "pw");
-        String page = get("/federation").body();
-        assertThat(page)
-                .contains("queue orders at amqp://north", "the user or the password is wrong")
-                .doesNotContain("secret");
-        NODE.on("PUT /parameters/federation-upstream/%2F/new", request -> FakeNode.empty(201));
-        post(
-                "/federation",
-                Map.of(
-                        "_csrf",
-                        token(page),
-                        "vhost",
-                        "/",
-                        "name",
-                        "new",
-                        "uri",
-                        "amqp://b",
-                        "exchange",
-                        "",
-                        "max-hops",
-                        "2",
-                        "do",
-                        "save"));
-        assertThat(NODE.changes())
-                .singleElement()
-                .satisfies(change -> assertThat(change.body())
-                        .contains("\"uri\":\"amqp://b\"", "\"max-hops\":2")
-                        .doesNotContain("exchange"));
-        assertThat(get("/federation").body()).contains("The upstream new is saved.");
-    }
-
-    @Test
-    void migrationShowsQueuesAndTakesTheNextStep() throws Exception {
-        NODE.shows(
-                "/migration",
-                Map.of(
-                        "source",
-                        "http://old:15672",
-                        "direction",
-                        "here",
-                        "draining",
-                        List.of(),
-                        "started_at",
-                        "2026-03-12 09:14:03",
-                        "queues",
-                        List.of(Map.of(
-                                "vhost",
-                                "/",
-                                "name",
-                                "orders",
-                                "left",
-                                1204,
-                                "seconds_left",
-                                90,
-                                "moved",
-                                7,
-                                "state",
-                                "moving")),
-                        "clients",
-                        List.of(Map.of(
-                                "name", "billing",
-                                "address", "10.0.0.7:51020",
-                                "user", "shop",
-                                "vhost", "/",
-                                "protocol", "AMQP 0-9-1"))));
-        logIn("guest", "pw");
-        String page = get("/migration").body();
-        assertThat(page).contains("From http://old:15672", "orders", "1,204", "billing", "10.0.0.7:51020");
-        NODE.on("POST /migration/drain", request -> FakeNode.empty(204));
-        post("/migration", Map.of("_csrf", token(page), "pattern", "^o", "do", "drain"));
-        assertThat(NODE.changes())
-                .singleElement()
-                .satisfies(change -> assertThat(change.body()).contains("\"pattern\":\"^o\""));
-        assertThat(get("/migration").body()).contains("All messages of these queues are on their way.");
-    }
-
-    @Test
-    void onlyObjectsWithLimitsAreCounted() throws Exception {
-        NODE.shows("/vhost-limits", List.of(new VhostLimitsView("/", Map.of("max-queues", 3))));
-        NODE.shows("/user-limits", List.of(new UserLimitsView("guest", Map.of("max-connections", 5))));
-        logIn("guest", "pw");
-        assertThat(get("/limits").body()).contains("3 of 3", "1 of 5");
-        assertThat(NODE.received())
-                .extracting(FakeNode.Received::target)
-                .contains("/connections")
-                .doesNotContain("/channels");
-        NODE.shows("/user-limits", List.of());
-        NODE.forget();
-        assertThat(get("/limits").body()).contains("3 of 3");
-        assertThat(NODE.received()).extracting(FakeNode.Received::target).doesNotContain("/connections", "/channels");
-    }
-
-    @Test
     void aFormThatChangesSomethingSendsNoOtherRequests() throws Exception {
         logIn("guest", "pw");
         String token = token(get("/cluster").body());
@@ -412,50 +178,6 @@ class PagesTest extends AdminTest {
                 .untilAsserted(() -> assertThat(
                                 List.of(get("/").body(), get("/cluster").body()))
                         .allMatch(page -> page.contains("stops when either does")));
-    }
-
-    @Test
-    void everyPageShowsAlarms() throws Exception {
-        logIn("guest", "pw");
-        NODE.shows("/nodes", List.of(Samples.alarmed(Samples.N1)));
-        // The state of the nodes in the bar is cached for a moment.
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() ->
-                        assertThat(get("/queues").body()).contains("Memory alarm on rabbit1: publishers are blocked"));
-        HttpResponse<String> line = send(HttpRequest.newBuilder(uri("/queues"))
-                .header("Leveret-Fragment", "alarm-line")
-                .build());
-        assertThat(line.body()).contains("Memory alarm on rabbit1").doesNotContain("<html");
-    }
-
-    @Test
-    void theBarShowsAChangeAtOnce() throws Exception {
-        logIn("guest", "pw");
-        String page = get("/cluster").body();
-        assertThat(page).contains("<span>shop-eu</span>").doesNotContain("value=\"just-made\"");
-        String token = token(page);
-        NODE.on("PUT /cluster-name", request -> {
-            NODE.shows("/overview", Samples.overview("renamed"));
-            return FakeNode.empty(204);
-        });
-        NODE.on("PUT /vhosts/just-made", request -> {
-            NODE.shows("/vhosts", List.of(Samples.vhost("/"), Samples.vhost("just-made")));
-            return FakeNode.empty(201);
-        });
-        post("/cluster", Map.of("_csrf", token, "do", "name", "name", "renamed"));
-        assertThat(get("/queues").body()).contains("<span>renamed</span>");
-        post("/vhosts", Map.of("_csrf", token, "name", "just-made"));
-        assertThat(get("/queues").body()).contains("<option value=\"just-made\"");
-    }
-
-    @Test
-    void theBarIsRefreshedSeparately() throws Exception {
-        logIn("guest", "pw");
-        HttpResponse<String> pill = send(HttpRequest.newBuilder(uri("/queues"))
-                .header("Leveret-Fragment", "health")
-                .build());
-        assertThat(pill.body()).startsWith("<a").contains("nodes · ").doesNotContain("<html");
     }
 
     @ParameterizedTest
@@ -501,26 +223,6 @@ class PagesTest extends AdminTest {
                 Pattern.compile("<th scope=\"row\"[^>]*><a href=\"([^\"]*)\"").matcher(page);
         assertThat(link.find(start)).as("a link after " + label).isTrue();
         return HtmlUtils.htmlUnescape(link.group(1));
-    }
-
-    /** The hidden fields of the first form in a part of a page. */
-    private static Map<String, String> hidden(String part) {
-        String form = part.substring(part.indexOf("<form"), part.indexOf("</form>"));
-        Map<String, String> fields = new LinkedHashMap<>();
-        Matcher field = Pattern.compile("type=\"hidden\" name=\"([^\"]*)\" value=\"([^\"]*)\"")
-                .matcher(form);
-        while (field.find()) {
-            fields.put(field.group(1), HtmlUtils.htmlUnescape(field.group(2)));
-        }
-        return fields;
-    }
-
-    /** The page after the redirect of a form. */
-    private String page(HttpResponse<String> answer) throws Exception {
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(302);
-        String to = answer.headers().firstValue("location").orElseThrow();
-        return get(URI.create(to).isAbsolute() ? to.substring(to.indexOf('/', "http://".length())) : to)
-                .body();
     }
 
     @Test
@@ -573,41 +275,5 @@ class PagesTest extends AdminTest {
         all.put("in", "/");
         all.put("name", "orders.old");
         assertThat(post("/queue", all).statusCode()).isEqualTo(302);
-    }
-
-    private HttpResponse<String> logIn(String user, String password) throws Exception {
-        String token = token(get("/login").body());
-        return post("/login", Map.of("_csrf", token, "username", user, "password", password));
-    }
-
-    private static String token(String page) {
-        Matcher matcher = TOKEN.matcher(page);
-        assertThat(matcher.find()).as("a token in the page").isTrue();
-        return matcher.group(1);
-    }
-
-    private HttpResponse<String> get(String path) throws Exception {
-        return send(
-                HttpRequest.newBuilder(uri(path)).header("Accept", "text/html").build());
-    }
-
-    private HttpResponse<String> post(String path, Map<String, String> fields) throws Exception {
-        StringBuilder form = new StringBuilder();
-        fields.forEach((name, value) -> form.append(form.length() == 0 ? "" : "&")
-                .append(URLEncoder.encode(name, StandardCharsets.UTF_8))
-                .append('=')
-                .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-        return send(HttpRequest.newBuilder(uri(path))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString(form.toString()))
-                .build());
-    }
-
-    private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-        return http.send(request, HttpResponse.BodyHandlers.ofString());
-    }
-
-    private URI uri(String path) {
-        return URI.create("http://127.0.0.1:" + port + path);
     }
 }
