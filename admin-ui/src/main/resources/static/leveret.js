@@ -3,15 +3,20 @@
 "use strict";
 (() => {
   const SLOWEST = 60;
+  const PATIENCE = 20;
   const every = Number(document.body.dataset.every ?? 0);
   const asOf = document.getElementById("as-of");
+  const health = document.getElementById("health");
   let missed = 0;
 
-  const inUse = (part) => part.contains(document.activeElement) && document.activeElement.matches("input, select, textarea, button, a");
+  const inUse = (part) => part !== document.activeElement && part.contains(document.activeElement) && document.activeElement.matches("input, select, textarea, button, a");
 
   const put = (part, html) => {
     const fresh = new DOMParser().parseFromString(html, "text/html").getElementById(part.id);
     if (!fresh || inUse(part)) return;
+    part.className = fresh.className;
+    // A screen reader would announce an unchanged alarm again.
+    if (part.innerHTML === fresh.innerHTML) return;
     const open = [...part.querySelectorAll("details[open][id]")].map((fold) => fold.id);
     const scroll = part.scrollLeft;
     part.replaceChildren(...fresh.childNodes);
@@ -21,11 +26,16 @@
 
   const tell = (isFresh) => {
     missed = isFresh ? 0 : missed + 1;
+    document.body.classList.toggle("stale", !isFresh);
+    if (health && !isFresh) {
+      health.textContent = "This page is out of date: reload it";
+      health.className = "pill bad";
+    }
     if (!asOf) return;
     if (isFresh) {
       asOf.textContent = "As of " + new Date().toISOString().substring(11, 19) + " UTC";
       asOf.className = "";
-    } else if (missed === 3) {
+    } else if (missed === 1) {
       asOf.textContent = "Not up to date since " + asOf.textContent.replace("As of ", "");
       asOf.className = "pill warn";
     }
@@ -38,8 +48,9 @@
       if (!document.hidden) {
         try {
           const headers = parts.length === 1 ? { "Leveret-Fragment": parts[0].id } : {};
-          const answer = await fetch(location.href, { headers, redirect: "manual" });
+          const answer = await fetch(location.href, { headers, redirect: "manual", signal: AbortSignal.timeout(PATIENCE * 1000) });
           if (answer.type === "opaqueredirect" || answer.status === 401) {
+            tell(false);
             if (asOf) asOf.innerHTML = '<a href="/login">Signed out: log in</a>';
             return;
           }

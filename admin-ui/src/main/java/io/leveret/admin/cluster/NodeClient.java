@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
@@ -116,6 +117,22 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 answer.statusCode(), answer.headers().firstValue("Location").orElse(null), text(answer));
     }
 
+    /** Asks the other nodes in turn. Later requests start with the first whose answer passes the test. */
+    <T> void preferAnother(ControlPath path, Class<T> type, Predicate<T> isBetter) {
+        Call call = new Call("GET", path, new byte[0], Map.of(), false);
+        int first = preferred.get();
+        for (int i = 1; i < nodes.size(); i++) {
+            int index = (first + i) % nodes.size();
+            HttpResponse<byte[]> answer = tryNode(nodes.get(index), call, new ArrayList<>());
+            if (answer != null
+                    && answer.statusCode() == 200
+                    && isBetter.test(parsed(() -> json.readValue(answer.body(), type), path))) {
+                preferred.set(index);
+                return;
+            }
+        }
+    }
+
     private HttpResponse<byte[]> send(Call call) {
         List<String> problems = new ArrayList<>();
         int first = preferred.get();
@@ -123,7 +140,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             int index = Math.floorMod(first + i, nodes.size());
             HttpResponse<byte[]> answer = tryNode(nodes.get(index), call, problems);
             if (answer != null) {
-                preferred.set(index);
+                preferred.compareAndSet(first, index);
                 return answer;
             }
         }

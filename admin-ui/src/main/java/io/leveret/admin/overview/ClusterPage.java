@@ -66,7 +66,7 @@ class ClusterPage {
         List<NodeView> nodes = queries.list(ControlPath.of("nodes"), NodeView.class);
         List<RiskRow> rows = queueList.all().stream()
                 .filter(queue -> frame.shows(queue.vhost()))
-                .map(queue -> RiskRow.of(QueueSafety.of(queue), nodes, clock))
+                .map(queue -> RiskRow.of(QueueSafety.of(queue, frame.cluster()), nodes, clock))
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("nodes", nodes.stream().map(NodeRow::new).toList());
@@ -117,8 +117,19 @@ class ClusterPage {
         NodeView node = queries.get(ControlPath.of("nodes", name), NodeView.class);
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
+        model.addAttribute("dead", node.isRunning() ? List.of() : dead(name, frame));
         model.addAttribute("alarms", Alarms.of(List.of(node)));
         model.addAttribute("detail", new NodeDetail(node));
         return "node/page";
+    }
+
+    private List<DeadNode> dead(String name, Frame frame) {
+        List<QueueSafety> queues = queueList.all().stream()
+                .filter(queue -> frame.shows(queue.vhost()))
+                .map(queue -> QueueSafety.of(queue, frame.cluster()))
+                .toList();
+        return DeadNode.all(frame.cluster(), queues, clock).stream()
+                .filter(node -> node.name().equals(name))
+                .toList();
     }
 }

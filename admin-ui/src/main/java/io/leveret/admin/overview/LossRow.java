@@ -36,9 +36,7 @@ public record LossRow(NodeLoss loss) {
         }
         List<String> parts = new ArrayList<>();
         parts.add(Words.count(loss.unavailable(), "queue") + " unavailable"
-                + (loss.gone() > 0
-                        ? ", " + Words.number(loss.gone()) + " of them (transient, exclusive) for good"
-                        : ""));
+                + (loss.gone() > 0 ? ", " + Words.number(loss.gone()) + " of them (transient) for good" : ""));
         parts.add(
                 loss.loseMessages() > 0
                         ? Words.number(loss.loseMessages()) + " would lose unsynced messages"

@@ -89,7 +89,8 @@ public record NodeDetail(NodeView node) {
                     "Heartbeat timeout", figures.netTicktime() == null ? Words.UNKNOWN : figures.netTicktime() + " s");
             facts.put("Data folder", figures.dataFolder() == null ? Words.UNKNOWN : figures.dataFolder());
         }
-        facts.put("Metadata", node.isRaftLeader() ? "Raft leader" : "Raft follower");
+        facts.put(
+                "Metadata", !node.isRunning() ? Words.UNKNOWN : node.isRaftLeader() ? "Raft leader" : "Raft follower");
         return facts;
     }
 }

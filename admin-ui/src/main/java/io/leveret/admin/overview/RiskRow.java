@@ -4,12 +4,14 @@ import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.CopyMark;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Verdicts;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.util.List;
 
 /**
- * A queue that is not safe, with its copy on each node.
+ * A queue with its copy on each node.
  *
  * @param cells one for each node, in their order
  */
@@ -32,7 +34,11 @@ public record RiskRow(QueueSafety safety, List<Cell> cells) {
     }
 
     public String rowClass() {
-        return safety.verdict() == QueueSafety.Verdict.AT_RISK ? "risk" : "lost";
+        return Verdicts.rowClass(safety.verdict());
+    }
+
+    public Pill verdict() {
+        return Verdicts.pill(safety.verdict());
     }
 
     public String advice() {

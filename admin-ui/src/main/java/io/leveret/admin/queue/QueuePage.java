@@ -99,7 +99,7 @@ class QueuePage {
     private String page(String in, String name, Frame frame, Model model) {
         NoAccessException.unlessVisible(frame.user(), in);
         QueueView queue = queries.get(QueueMutations.path(in, name), QueueView.class);
-        QueueRow row = new QueueRow(QueueSafety.of(queue), clock);
+        QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
         model.addAttribute("copies", row.copies().stream().map(CopyRow::new).toList());
         model.addAttribute(

@@ -12,6 +12,7 @@ import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Pill;
 import io.leveret.admin.web.TableList;
+import io.leveret.admin.web.Verdicts;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.view.MessageStats;
@@ -21,6 +22,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.ui.Model;
@@ -73,7 +75,7 @@ class QueuePages {
     String list(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
         List<QueueRow> rows = queueList.all().stream()
                 .filter(queue -> frame.shows(queue.vhost()))
-                .map(queue -> new QueueRow(QueueSafety.of(queue), clock))
+                .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("quick", quick(rows, request));
@@ -116,9 +118,18 @@ class QueuePages {
         List<Quick> quick = new ArrayList<>();
         String now = request.getQueryString() == null ? "" : request.getQueryString();
         quick.add(new Quick(Pill.of("", "All " + Words.number(rows.size())), "?", now.isEmpty()));
-        addQuick(quick, now, rows, "bad", "Down", "safety=down");
-        addQuick(quick, now, rows, "warn", "At risk", "safety=at_risk");
-        addQuick(quick, now, rows, "bad", "One copy", "safety=one_copy");
+        for (QueueSafety.Verdict verdict : QueueSafety.Verdict.values()) {
+            if (!verdict.isFine()) {
+                Pill pill = Verdicts.pill(verdict);
+                addQuick(
+                        quick,
+                        now,
+                        rows,
+                        pill.kind(),
+                        pill.text(),
+                        "safety=" + verdict.name().toLowerCase(Locale.ROOT));
+            }
+        }
         addQuick(quick, now, rows, "busy", "Syncing", "mirror=syncing");
         addQuick(quick, now, rows, "bad", "Mirror down", "mirror=down");
         Map<String, Long> leaders = new TreeMap<>();
@@ -144,6 +155,10 @@ class QueuePages {
     private static boolean passesQuick(QueueRow row, Map<String, String> parameters) {
         String safety = parameters.get("safety");
         if (safety != null && !row.safety().verdict().name().equalsIgnoreCase(safety)) {
+            return false;
+        }
+        String reason = parameters.get("reason");
+        if (reason != null && !row.safety().reason().name().equalsIgnoreCase(reason)) {
             return false;
         }
         String leader = parameters.get("leader");

@@ -1,9 +1,11 @@
 package io.leveret.admin.queue;
 
+import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.CopyMark;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Verdicts;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.QueueFigures;
@@ -13,6 +15,7 @@ import io.leveret.model.view.ReplicationView;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +69,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     public String rowClass() {
-        return switch (safety.verdict()) {
-            case SAFE -> "";
-            case AT_RISK -> "risk";
-            case ONE_COPY, DOWN -> "lost";
-        };
+        return Verdicts.rowClass(safety.verdict());
     }
 
     public List<Feature> features() {
@@ -117,51 +116,44 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     public Pill verdict() {
-        return switch (safety.verdict()) {
-            case SAFE -> Pill.of("ok", "Safe");
-            case AT_RISK -> Pill.of("warn", "At risk");
-            case ONE_COPY -> Pill.of("bad", "One copy");
-            case DOWN -> Pill.of("bad", "Down");
+        return Verdicts.pill(safety.verdict());
+    }
+
+    /** What to do in an outage. Else the consequence of the verdict, such as "1,204 lost with rabbit2". */
+    public String verdictNote() {
+        return switch (safety.reason()) {
+            case NO_SPARE_NODE -> "no node to spare";
+            case NO_SPARE_COPY -> "no copy to spare";
+            default -> safety.verdict().isOutage() ? Advice.of(safety) : withoutLeader();
         };
     }
 
-    /** The consequence of the verdict for this queue, such as "1,204 lost with rabbit2". */
-    public String verdictNote() {
-        ReplicaView leader = safety.leader();
-        if (leader == null) {
-            return "no leader";
-        }
-        String node = Words.shortNode(leader.node());
-        return switch (safety.effectOfLosing(leader.node())) {
+    private String withoutLeader() {
+        String leader = Objects.requireNonNullElse(queue().leader(), "");
+        String node = Words.shortNode(leader);
+        return switch (safety.effectOfLosing(leader)) {
             case LOSES_MESSAGES ->
                 safety.messagesAtRisk() == null
                         ? "unsynced messages lost with " + node
                         : Words.number(safety.messagesAtRisk()) + " lost with " + node;
-            case AWAY ->
-                safety.verdict() == QueueSafety.Verdict.DOWN
-                        ? "unavailable until " + node + " is back"
-                        : "unavailable without " + node;
+            case AWAY -> "unavailable without " + node;
             case GONE -> "lost with " + node;
             case FAILS_OVER, NOTHING -> "";
         };
     }
 
-    /** A sentence that says which losses the queue survives. */
+    /** Says what is wrong with the queue, what that costs, and what to do. */
     public String sentence() {
-        ReplicaView leader = safety.leader();
-        String node = leader == null ? "" : Words.shortNode(leader.node());
+        String finding = "This queue has " + Verdicts.finding(safety.reason());
         return switch (safety.verdict()) {
             case SAFE ->
                 "No confirmed message is lost and the queue stays available when any one node is lost: "
                         + safety.inSync() + " of " + safety.replicas().size() + " copies are in sync.";
-            case AT_RISK ->
-                safety.effectOfLosing(leader == null ? "" : leader.node()) == QueueSafety.Effect.LOSES_MESSAGES
-                        ? "If " + node + " is lost, a mirror becomes the leader without the messages that it lacks: "
-                                + verdictNote() + "."
-                        : "If " + node + " is lost, the queue is unavailable until it is back: no mirror is in sync.";
-            case ONE_COPY -> "There is one copy: " + verdictNote() + ".";
-            case DOWN ->
-                "The queue has no leader. Publishes are refused and nothing is delivered: " + verdictNote() + ".";
+            case TEMPORARY -> finding + ".";
+            case AT_RISK, ONE_COPY ->
+                finding + (withoutLeader().isEmpty() ? "" : ": " + withoutLeader()) + ". " + Advice.of(safety);
+            case BLOCKED -> finding + ". Consumers go on. " + Advice.of(safety);
+            case DOWN, PAUSED -> finding + ". Nothing is confirmed or delivered. " + Advice.of(safety);
         };
     }
 
@@ -173,8 +165,8 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     public Pill state() {
         String state = queue().state();
-        if (safety.verdict() == QueueSafety.Verdict.DOWN) {
-            return Pill.of("bad", "down");
+        if (safety.verdict().isOutage()) {
+            return Pill.of("bad", verdict().text().toLowerCase(Locale.ROOT));
         }
         if (safety.isSyncing()) {
             return Pill.of("busy", "syncing");

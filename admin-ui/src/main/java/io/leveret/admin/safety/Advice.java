@@ -1,32 +1,65 @@
 package io.leveret.admin.safety;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.view.ReplicaView;
+import java.util.Objects;
 
 /** The next step for a queue that is not safe, as one sentence. */
 public final class Advice {
     private Advice() {}
 
+    /** The step for one queue. */
     public static String of(QueueSafety safety) {
-        if (safety.verdict() == QueueSafety.Verdict.DOWN) {
-            ReplicaView leader = safety.leader();
-            if (leader != null && leader.state().equals(ReplicaView.State.BROKEN)) {
-                return "Down: " + leader.reason() + ".";
-            }
-            return "Down: unavailable until " + (leader == null ? "a node with a copy" : leader.node()) + " is back.";
+        ReplicaView leader = safety.leader();
+        QueueSafety.Reason reason = safety.reason();
+        String general = of(reason, safety.cluster());
+        return switch (reason) {
+            case NO_LEADER ->
+                leader != null && safety.effectOfLosing(leader.node()) == QueueSafety.Effect.FAILS_OVER
+                        ? "Wait a moment: a mirror in sync takes over."
+                        : "Start " + Objects.requireNonNullElse(safety.queue().leader(), "a node with a copy") + ".";
+            case LEADER_BROKEN ->
+                leader == null || leader.reason() == null ? general : "Its node says: " + leader.reason() + ".";
+            case NO_POLICY ->
+                safety.queue().policy() == null
+                        ? "No policy matches. Mirror it with a policy."
+                        : "Policy " + safety.queue().policy() + " does not mirror it. Add ha-mode there.";
+            case MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> ofMirrors(safety);
+            default -> general;
+        };
+    }
+
+    /** The step for all queues with this reason. */
+    public static String of(QueueSafety.Reason reason, ClusterState cluster) {
+        return switch (reason) {
+            case NO_LEADER -> bringBack(cluster, "Wait for the nodes that have just started.");
+            case LEADER_BROKEN -> "Read the cause in the log of the leader’s node.";
+            case NO_MAJORITY, LEADER_PAUSED -> bringBack(cluster, "Check the network between the nodes.");
+            case TOO_FEW_IN_SYNC, NO_SPARE_COPY ->
+                bringBack(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
+            case ALARM ->
+                "Free memory or disk space on " + String.join(" and ", cluster.alarmed()) + ", or raise the limit.";
+            case MIRRORS_AWAY -> bringBack(cluster, "Read the cause in the log of the mirror’s node.");
+            case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
+            case SYNCING -> "Stop no node until the mirrors are in sync.";
+            case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
+            case NO_POLICY -> "Mirror them with a policy that has ha-mode.";
+            case NO_MIRROR -> "Ask for two copies or more, on nodes that run.";
+            case ONE_NODE -> "Add nodes, so that there is a place for mirrors.";
+            case TEMPORARY, MIRRORED -> "Nothing to do.";
+        };
+    }
+
+    private static String bringBack(ClusterState cluster, String otherwise) {
+        if (!cluster.down().isEmpty()) {
+            return "Start " + String.join(" and ", cluster.down()) + ".";
         }
-        if (safety.verdict() == QueueSafety.Verdict.SAFE) {
-            return "Nothing to do.";
-        }
-        if (safety.queue().isExclusive()) {
-            return "Exclusive: never mirrored, by design.";
-        }
-        if (safety.replicas().size() < 2) {
-            String start = safety.queue().isDurable() ? "" : "Transient. ";
-            return start
-                    + (safety.queue().policy() == null
-                            ? "No policy matches. Mirror it with a policy."
-                            : "Policy " + safety.queue().policy() + " does not mirror it.");
-        }
+        return cluster.paused().isEmpty()
+                ? otherwise
+                : "Check the network and the disk of " + String.join(" and ", cluster.paused()) + ".";
+    }
+
+    private static String ofMirrors(QueueSafety safety) {
         for (ReplicaView mirror : safety.mirrors()) {
             String reason = mirror.reason();
             String node = mirror.node();
@@ -39,7 +72,9 @@ public final class Advice {
                 case ReplicaView.State.LAGGING:
                     return node + " answers slowly" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.NOT_SYNCHRONISED:
-                    return "ha-sync-mode is manual: synchronise it.";
+                    return safety.reason() == QueueSafety.Reason.SYNCING
+                            ? "Wait for a mirror to be in sync."
+                            : "ha-sync-mode is manual: synchronise it.";
                 case ReplicaView.State.BROKEN:
                     return "The copy on " + node + " is broken" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.DOWN:
@@ -48,6 +83,6 @@ public final class Advice {
                     break;
             }
         }
-        return "Wait for a mirror to be in sync.";
+        return of(safety.reason(), safety.cluster());
     }
 }

@@ -24,6 +24,7 @@ public record CopyMark(ReplicaView replica, String kind, String words) {
             case ReplicaView.State.NOT_SYNCHRONISED -> new CopyMark(replica, "warn", "not synchronised");
             case ReplicaView.State.DOWN -> new CopyMark(replica, "bad", "down" + since(replica, clock));
             case ReplicaView.State.BROKEN -> new CopyMark(replica, "bad", "broken");
+            case QueueSafety.NODE_PAUSED -> new CopyMark(replica, "bad", "paused");
             default -> new CopyMark(replica, "", replica.state());
         };
     }

@@ -1,6 +1,6 @@
 package io.leveret.admin.safety;
 
-import io.leveret.model.view.NodeView;
+import io.leveret.admin.cluster.ClusterState;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -8,11 +8,11 @@ import java.util.Map;
 /**
  * The consequences for all queues if one running node is lost.
  *
- * @param leads queues that the node leads; the next four count parts of these
+ * @param leads queues that the node leads, without temporary ones; the next four count parts of these
  * @param failOver queues that a mirror leads from then on, without a loss
  * @param loseMessages queues that a mirror leads from then on, but without some messages
  * @param away queues that are unavailable until the node is back
- * @param gone queues that are lost forever: transient or exclusive ones without a mirror
+ * @param gone queues that are lost forever: transient ones without a mirror
  * @param messagesLost the number of lost messages, as far as it is known
  * @param isMajorityLost whether the cluster would pause
  */
@@ -26,7 +26,7 @@ public record NodeLoss(
         long messagesLost,
         boolean isMajorityLost) {
 
-    public static NodeLoss of(String node, List<QueueSafety> queues, List<NodeView> nodes) {
+    public static NodeLoss of(String node, List<QueueSafety> queues, ClusterState cluster) {
         Map<QueueSafety.Effect, Integer> counts = new EnumMap<>(QueueSafety.Effect.class);
         long messages = 0;
         for (QueueSafety queue : queues) {
@@ -40,13 +40,7 @@ public record NodeLoss(
         int away = counts.getOrDefault(QueueSafety.Effect.AWAY, 0);
         int gone = counts.getOrDefault(QueueSafety.Effect.GONE, 0);
         return new NodeLoss(
-                node, failOver + lose + away + gone, failOver, lose, away, gone, messages, losesMajority(nodes));
-    }
-
-    /** Whether the remaining nodes would be no majority. */
-    private static boolean losesMajority(List<NodeView> nodes) {
-        long running = nodes.stream().filter(NodeView::isRunning).count();
-        return (running - 1) * 2 <= nodes.size();
+                node, failOver + lose + away + gone, failOver, lose, away, gone, messages, !cluster.hasSpareNode());
     }
 
     public int unavailable() {

@@ -1,5 +1,7 @@
 package io.leveret.admin.safety;
 
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
@@ -18,20 +20,69 @@ import org.jspecify.annotations.Nullable;
  *   <li>Otherwise the queue is unavailable until the node is back. A transient queue is lost.
  * </ol>
  *
+ * <p>The state of the nodes overrules the metadata, which cannot change without a majority. No verdict needs the
+ * statistics of the queue.
+ *
  * @param replicas the leader first
  */
-public record QueueSafety(QueueView queue, List<ReplicaView> replicas) {
+public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterState cluster) {
 
-    /** The safety of the queue, whichever node is lost. */
+    /** The safety of the queue, whichever node is lost. The worst comes first. */
     public enum Verdict {
         /** The queue has no leader now. */
         DOWN,
+        /** The cluster, or the node of the leader, serves nobody now. */
+        PAUSED,
+        /** The queue delivers, but confirms no publish now. */
+        BLOCKED,
         /** The queue has mirrors, but the loss of a node costs messages or makes it unavailable. */
         AT_RISK,
         /** The queue has no mirror. */
         ONE_COPY,
+        /** The queue ends with its client anyway, so it needs no mirror. */
+        TEMPORARY,
         /** The queue survives the loss of any one node without losing a message. */
-        SAFE
+        SAFE;
+
+        /** Whether clients suffer now, and not only after a further loss. */
+        public boolean isOutage() {
+            return compareTo(BLOCKED) <= 0;
+        }
+
+        /** Whether an operator has nothing to do. */
+        public boolean isFine() {
+            return compareTo(TEMPORARY) >= 0;
+        }
+    }
+
+    /** Why a queue has its verdict. Queues with the same reason need the same step. The worst comes first. */
+    public enum Reason {
+        NO_LEADER(Verdict.DOWN),
+        LEADER_BROKEN(Verdict.DOWN),
+        NO_MAJORITY(Verdict.PAUSED),
+        LEADER_PAUSED(Verdict.PAUSED),
+        TOO_FEW_IN_SYNC(Verdict.BLOCKED),
+        ALARM(Verdict.BLOCKED),
+        MIRRORS_AWAY(Verdict.AT_RISK),
+        NOT_SYNCHRONISED(Verdict.AT_RISK),
+        SYNCING(Verdict.AT_RISK),
+        NO_SPARE_NODE(Verdict.AT_RISK),
+        NO_SPARE_COPY(Verdict.AT_RISK),
+        NO_POLICY(Verdict.ONE_COPY),
+        NO_MIRROR(Verdict.ONE_COPY),
+        ONE_NODE(Verdict.ONE_COPY),
+        TEMPORARY(Verdict.TEMPORARY),
+        MIRRORED(Verdict.SAFE);
+
+        private final Verdict verdict;
+
+        Reason(Verdict verdict) {
+            this.verdict = verdict;
+        }
+
+        public Verdict verdict() {
+            return verdict;
+        }
     }
 
     /** The consequence if a given node is lost. */
@@ -43,37 +94,131 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas) {
         GONE
     }
 
-    private static final String PROMOTE_ON_FAILURE = "ha-promote-on-failure";
+    /** The state of a copy whose node runs and serves nobody. */
+    static final String NODE_PAUSED = "node paused";
 
-    public static QueueSafety of(QueueView queue) {
+    private static final int QUORUM_COPIES = 3;
+
+    /** Judges a queue in the present state of the nodes. */
+    public static QueueSafety of(QueueView queue, ClusterState cluster) {
         ReplicationView replication = queue.replication();
-        return new QueueSafety(queue, replication == null ? fromNames(queue) : replication.replicas());
+        List<ReplicaView> recorded = replication == null ? fromNames(queue) : replication.replicas();
+        return new QueueSafety(
+                queue,
+                cluster.isWell()
+                        ? recorded
+                        : recorded.stream()
+                                .map(replica -> asItIs(replica, cluster))
+                                .toList(),
+                cluster);
+    }
+
+    private static ReplicaView asItIs(ReplicaView replica, ClusterState cluster) {
+        String node = replica.node();
+        if (cluster.down().contains(node)) {
+            ClusterState.Absence absence = cluster.absence(node);
+            Long since = absence == null || absence.led() == null
+                    ? null
+                    : absence.noticed().toEpochMilli();
+            return new ReplicaView(node, replica.role(), ReplicaView.State.DOWN, false, false, null, null, since, null);
+        }
+        if (cluster.paused().contains(node) || !cluster.hasMajority()) {
+            return new ReplicaView(node, replica.role(), NODE_PAUSED, replica.isInSync(), true, null, null, null, null);
+        }
+        return replica;
     }
 
     public Verdict verdict() {
+        return reason().verdict();
+    }
+
+    /** The first thing that an operator must put right. */
+    public Reason reason() {
         ReplicaView leader = leader();
-        if (leader == null || !leader.isRunning() || "down".equals(queue.state()) || "stopped".equals(queue.state())) {
-            return Verdict.DOWN;
+        if (!cluster.hasMajority()) {
+            return Reason.NO_MAJORITY;
         }
-        if (replicas.size() < 2) {
-            return Verdict.ONE_COPY;
+        if (leader == null || !leader.isRunning() || "stopped".equals(queue.state())) {
+            return Reason.NO_LEADER;
         }
-        return effectOfLosing(leader.node()) == Effect.FAILS_OVER ? Verdict.SAFE : Verdict.AT_RISK;
+        if ("down".equals(queue.state())) {
+            return Reason.LEADER_BROKEN;
+        }
+        if (leader.state().equals(NODE_PAUSED)) {
+            return Reason.LEADER_PAUSED;
+        }
+        if (inSync() < inSyncMin()) {
+            return Reason.TOO_FEW_IN_SYNC;
+        }
+        if (!cluster.alarmed().isEmpty()) {
+            return Reason.ALARM;
+        }
+        return replicas.size() < 2 ? reasonOfOneCopy() : reasonOfMirrored();
+    }
+
+    private Reason reasonOfOneCopy() {
+        if (isTemporary()) {
+            return Reason.TEMPORARY;
+        }
+        if (cluster.brokers() < 2) {
+            return Reason.ONE_NODE;
+        }
+        return isQuorum() || policy().containsKey(PolicyKeys.HA_MODE) ? Reason.NO_MIRROR : Reason.NO_POLICY;
+    }
+
+    private Reason reasonOfMirrored() {
+        List<ReplicaView> heirs = heirs();
+        if (heirs.isEmpty()) {
+            return Reason.MIRRORS_AWAY;
+        }
+        if (heirs.stream().noneMatch(ReplicaView::isInSync)) {
+            boolean isAutomatic = isQuorum() || "automatic".equals(policy().get(PolicyKeys.HA_SYNC_MODE));
+            return isAutomatic || isSyncing() ? Reason.SYNCING : Reason.NOT_SYNCHRONISED;
+        }
+        if (!cluster.hasSpareNode()) {
+            return Reason.NO_SPARE_NODE;
+        }
+        return inSync() > inSyncMin() ? Reason.MIRRORED : Reason.NO_SPARE_COPY;
+    }
+
+    /** Whether it is exclusive, or declared as clients declare queues for replies: transient, and deleted after use. */
+    private boolean isTemporary() {
+        boolean endsByItself = queue.isAutoDelete() || queue.arguments().containsKey("x-expires");
+        return replicas.size() < 2 && (queue.isExclusive() || (!queue.isDurable() && endsByItself));
+    }
+
+    private boolean isQuorum() {
+        return "quorum".equals(queue.type());
+    }
+
+    /** The leader nacks publishes while fewer copies are in sync. */
+    private long inSyncMin() {
+        if (isQuorum()) {
+            long copies = queue.arguments().get("x-quorum-initial-group-size") instanceof Number size
+                    ? size.longValue()
+                    : QUORUM_COPIES;
+            return Math.min(copies, cluster.nodes().size()) / 2 + 1;
+        }
+        return !queue.isExclusive() && policy().get(PolicyKeys.HA_MIN_IN_SYNC) instanceof Number least
+                ? least.longValue()
+                : 1;
     }
 
     /** The consequence if this node is lost. */
     public Effect effectOfLosing(String node) {
         ReplicaView leader = leader();
-        if (leader == null || !leader.node().equals(node)) {
+        if (leader == null || !leader.node().equals(node) || isTemporary()) {
             return Effect.NOTHING;
         }
         if (heirs().stream().anyMatch(ReplicaView::isInSync)) {
             return Effect.FAILS_OVER;
         }
-        if (!heirs().isEmpty() && !"when-synced".equals(policy().get(PROMOTE_ON_FAILURE))) {
+        if (!heirs().isEmpty()
+                && !isQuorum()
+                && !"when-synced".equals(policy().get(PolicyKeys.HA_PROMOTE_ON_FAILURE))) {
             return Effect.LOSES_MESSAGES;
         }
-        return queue.isDurable() && !queue.isExclusive() ? Effect.AWAY : Effect.GONE;
+        return queue.isDurable() ? Effect.AWAY : Effect.GONE;
     }
 
     /** The number of messages that would be lost with the leader; null when it is unknown. */
@@ -116,7 +261,9 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas) {
 
     private List<ReplicaView> heirs() {
         return mirrors().stream()
-                .filter(mirror -> mirror.isRunning() && !mirror.state().equals(ReplicaView.State.BROKEN))
+                .filter(mirror -> mirror.isRunning()
+                        && !mirror.state().equals(ReplicaView.State.BROKEN)
+                        && !mirror.state().equals(NODE_PAUSED))
                 .toList();
     }
 

@@ -1,5 +1,8 @@
 package io.leveret.admin.web;
 
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.Advice;
+import io.leveret.admin.safety.QueueSafety;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.util.ArrayList;
@@ -7,13 +10,37 @@ import java.util.List;
 
 /** Alarms and pauses of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
 public final class Alarms {
+    private static final String LAST_RESORT =
+            "Only if the others are gone for good, run leveretctl stop_app, force_boot "
+                    + "and start_app on one node: see docs/force-boot.md.";
+
     private Alarms() {}
 
     /** A title in bold, and its explanation. */
     public record Banner(String title, String text) {}
 
+    /** The banners of the cluster. Without a majority one banner stands for all paused nodes. */
+    public static List<Banner> of(ClusterState cluster) {
+        if (cluster.hasMajority()) {
+            return of(cluster.nodes());
+        }
+        List<Banner> banners = new ArrayList<>();
+        banners.add(new Banner(
+                "The cluster has no majority and is paused",
+                "No queue takes or delivers messages, and nothing can be changed. "
+                        + Advice.of(QueueSafety.Reason.NO_MAJORITY, cluster)
+                        + " The cluster goes on by itself when more than half of its nodes reach each other. "
+                        + LAST_RESORT));
+        banners.addAll(of(cluster.nodes(), false));
+        return banners;
+    }
+
     /** All banners, in the order of the nodes. */
     public static List<Banner> of(List<NodeView> nodes) {
+        return of(nodes, true);
+    }
+
+    private static List<Banner> of(List<NodeView> nodes, boolean isPauseShown) {
         List<Banner> banners = new ArrayList<>();
         for (NodeView node : nodes) {
             String name = Words.shortNode(node.name());
@@ -24,12 +51,11 @@ public final class Alarms {
                         "The disk of " + name + " does not answer",
                         "The node is suspended, and its queues move to other nodes. It returns by itself when the disk "
                                 + "answers."));
-            } else if (node.isRunning() && node.isPaused()) {
+            } else if (isPauseShown && node.isRunning() && node.isPaused()) {
                 banners.add(new Banner(
                         name + " has no majority and is paused",
-                        "It closed its client connections and confirms nothing until the other nodes are back. If they are gone "
-                                + "for good, an operator can revive it: leveretctl -n " + node.name()
-                                + " force_boot."));
+                        "It closed its client connections and confirms nothing until the other nodes are back. "
+                                + LAST_RESORT));
             }
             if (figures == null) {
                 continue;

@@ -1,5 +1,6 @@
 package io.leveret.admin.web;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class Frame {
      */
     record Bar(
             String clusterName,
+            ClusterState cluster,
             Pill health,
             List<String> alarms,
             List<String> vhosts,
@@ -60,6 +62,11 @@ public final class Frame {
 
     public String clusterName() {
         return bar().clusterName();
+    }
+
+    /** The state of the nodes that the bar shows. A page judges its queues by the same. */
+    public ClusterState cluster() {
+        return bar().cluster();
     }
 
     public Pill health() {

@@ -2,11 +2,12 @@ package io.leveret.admin.web;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterCache;
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.NodeWatch;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.model.view.NodeView;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.VhostView;
@@ -15,6 +16,7 @@ import jakarta.servlet.http.HttpSession;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -30,20 +32,22 @@ class Frames implements ClusterCache {
 
     private final BrokerQueries queries;
     private final QueueList queueList;
+    private final NodeWatch watch;
     private final Clock clock;
     private final AtomicReference<@Nullable Counted> counted = new AtomicReference<>();
     private @Nullable Health last;
 
-    Frames(BrokerQueries queries, QueueList queueList, Clock clock) {
+    Frames(BrokerQueries queries, QueueList queueList, NodeWatch watch, Clock clock) {
         this.queries = queries;
         this.queueList = queueList;
+        this.watch = watch;
         this.clock = clock;
     }
 
-    private record Health(long millis, OverviewView overview, List<NodeView> nodes, List<String> vhosts) {}
+    private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** The summary in the bar, and the lists that it was computed from. */
-    private record Counted(List<QueueView> queues, List<NodeView> nodes, Pill pill) {}
+    private record Counted(List<QueueView> queues, ClusterState nodes, Pill pill) {}
 
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
@@ -66,6 +70,7 @@ class Frames implements ClusterCache {
         Health health = health();
         return new Frame.Bar(
                 health.overview().clusterName(),
+                health.nodes(),
                 pill(health.nodes()),
                 Alarms.of(health.nodes()).stream().map(Alarms.Banner::title).toList(),
                 health.vhosts().stream().filter(user::maySee).toList(),
@@ -92,7 +97,7 @@ class Frames implements ClusterCache {
             return known;
         }
         OverviewView overview = queries.get(ControlPath.of("overview").withoutStatistics(), OverviewView.class);
-        List<NodeView> nodes = queries.list(ControlPath.of("nodes"), NodeView.class);
+        ClusterState nodes = watch.read();
         List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class).stream()
                 .map(VhostView::name)
                 .toList();
@@ -107,7 +112,7 @@ class Frames implements ClusterCache {
     }
 
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
-    private Pill pill(List<NodeView> nodes) {
+    private Pill pill(ClusterState nodes) {
         List<QueueView> queues = queueList.all();
         Counted known = counted.get();
         if (known == null || known.queues() != queues || known.nodes() != nodes) {
@@ -117,18 +122,16 @@ class Frames implements ClusterCache {
         return known.pill();
     }
 
-    static Pill pill(List<NodeView> nodes, List<QueueView> queues) {
-        long running = nodes.stream().filter(NodeView::isRunning).count();
-        int unsafe = 0;
-        int down = 0;
-        for (QueueView queue : queues) {
-            QueueSafety.Verdict verdict = QueueSafety.of(queue).verdict();
-            down += verdict == QueueSafety.Verdict.DOWN ? 1 : 0;
-            unsafe += verdict == QueueSafety.Verdict.SAFE || queue.isExclusive() ? 0 : 1;
-        }
-        String text = running + " of " + nodes.size() + " nodes · "
-                + (down > 0 ? Words.count(down, "queue") + " down" : Words.count(unsafe, "queue") + " not safe");
-        String kind = down > 0 ? "bad" : unsafe > 0 || running < nodes.size() ? "warn" : "ok";
-        return new Pill(kind, text, "What is safe");
+    private static Pill pill(ClusterState nodes, List<QueueView> queues) {
+        Pill summary = Verdicts.summary(
+                nodes,
+                queues.stream()
+                        .collect(Collectors.groupingBy(
+                                queue -> QueueSafety.of(queue, nodes).verdict(), Collectors.counting())));
+        int all = nodes.nodes().size();
+        return new Pill(
+                summary.kind(),
+                (all - nodes.down().size()) + " of " + all + " nodes · " + summary.text(),
+                "What is safe");
     }
 }

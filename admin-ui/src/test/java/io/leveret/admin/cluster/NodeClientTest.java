@@ -125,6 +125,30 @@ class NodeClientTest {
         assertThat(queues).isEqualTo(Samples.queues());
     }
 
+    @Test
+    void theWatchLeavesANodeThatIsCutOffAndKnowsWhichLossItSaw() {
+        first.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, false),
+                        Samples.node(Samples.N2, false),
+                        Samples.node(Samples.N3, true)));
+        second.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, true),
+                        Samples.node(Samples.N2, true),
+                        Samples.node(Samples.N3, false)));
+        NodeWatch watch = new NodeWatch(client(FakeNode.SECRET, first.address(), second.address()), Clock.systemUTC());
+        assertThat(watch.read().absence(Samples.N1).led()).isNull();
+        watch.look();
+        ClusterState state = watch.read();
+        assertThat(state.hasMajority()).isTrue();
+        assertThat(state.absence(Samples.N1)).isNull();
+        assertThat(state.absence(Samples.N3).led()).isEqualTo(1);
+        assertThat(watch.read().absence(Samples.N3)).isEqualTo(state.absence(Samples.N3));
+    }
+
     private static Mutation rename() {
         return Mutation.put("cluster name", "", "x", NAME, new NamedView("x"));
     }

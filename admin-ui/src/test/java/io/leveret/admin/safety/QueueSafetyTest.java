@@ -6,13 +6,22 @@ import static io.leveret.admin.Samples.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.Samples;
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.QueueSafety.Reason;
+import io.leveret.admin.web.Json;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class QueueSafetyTest {
+    private static final ClusterState WELL = running(N1, N2, N3);
+    private static final QueueView ON_ALL = Samples.queues().get(0);
+    private static final QueueView PLAIN = Samples.queues().get(2);
     private static final ReplicaView DOWN =
             new ReplicaView(N2, ReplicaView.MIRROR, ReplicaView.State.DOWN, false, false, null, null, 1L, null);
 
@@ -46,57 +55,87 @@ class QueueSafetyTest {
         QueueSafety durable = safety(Samples.leader(N1));
         assertThat(durable.verdict()).isEqualTo(QueueSafety.Verdict.ONE_COPY);
         assertThat(durable.effectOfLosing(N1)).isEqualTo(QueueSafety.Effect.AWAY);
-        QueueSafety gone = new QueueSafety(transientQueue(), durable.replicas());
+        QueueSafety gone = QueueSafety.of(with(durable.queue(), Map.of("durable", false)), WELL);
         assertThat(gone.effectOfLosing(N1)).isEqualTo(QueueSafety.Effect.GONE);
     }
 
     @Test
     void theLossOfANodeCountsAllItsQueues() {
-        List<NodeView> nodes = List.of(Samples.node(N1, true), Samples.node(N2, true), Samples.node(N3, true));
-        List<QueueSafety> queues =
-                Samples.queues().stream().map(QueueSafety::of).toList();
-        NodeLoss second = NodeLoss.of(N2, queues, nodes);
+        List<QueueSafety> queues = Samples.queues().stream()
+                .map(queue -> QueueSafety.of(queue, WELL))
+                .toList();
+        NodeLoss second = NodeLoss.of(N2, queues, WELL);
         assertThat(second.leads()).isEqualTo(1);
         assertThat(second.loseMessages()).isEqualTo(1);
         assertThat(second.messagesLost()).isEqualTo(580);
         assertThat(second.isMajorityLost()).isFalse();
-        assertThat(NodeLoss.of(N1, queues, nodes).isHarmless()).isTrue();
-        List<NodeView> twoOfThree = List.of(Samples.node(N1, true), Samples.node(N2, true), Samples.node(N3, false));
-        assertThat(NodeLoss.of(N1, queues, twoOfThree).isMajorityLost()).isTrue();
+        assertThat(NodeLoss.of(N1, queues, WELL).isHarmless()).isTrue();
+        assertThat(NodeLoss.of(N1, queues, running(N1, N2)).isMajorityLost()).isTrue();
+    }
+
+    @Test
+    void theStateOfTheNodesOverrulesTheInSyncSet() {
+        assertThat(reason(ON_ALL, WELL)).isEqualTo(Reason.MIRRORED);
+        assertThat(reason(ON_ALL, running(N1, N2))).isEqualTo(Reason.NO_SPARE_NODE);
+        assertThat(reason(ON_ALL, running(N2, N3))).isEqualTo(Reason.NO_LEADER);
+        assertThat(reason(ON_ALL, running(N3))).isEqualTo(Reason.NO_MAJORITY);
+        assertThat(reason(ON_ALL, withFirst(paused(N1), false))).isEqualTo(Reason.NO_MAJORITY);
+        assertThat(reason(ON_ALL, withFirst(paused(N1), true))).isEqualTo(Reason.LEADER_PAUSED);
+        assertThat(reason(ON_ALL, withFirst(Samples.alarmed(N1), true))).isEqualTo(Reason.ALARM);
+    }
+
+    @Test
+    void aSurvivorThatWasForcedToGoOnIsNotPaused() {
+        assertThat(reason(ON_ALL, running(N1))).isEqualTo(Reason.MIRRORS_AWAY);
+    }
+
+    @Test
+    void theCopiesThatAConfirmNeedsCount() {
+        QueueView strict = with(ON_ALL, Map.of("effective_policy_definition", Map.of("ha-min-in-sync", 3)));
+        assertThat(reason(strict, WELL)).isEqualTo(Reason.NO_SPARE_COPY);
+        assertThat(reason(strict, running(N1, N2))).isEqualTo(Reason.TOO_FEW_IN_SYNC);
+        QueueView quorum = with(Samples.queues().get(1), Map.of("type", "quorum"));
+        assertThat(reason(quorum, WELL)).isEqualTo(Reason.TOO_FEW_IN_SYNC);
+        assertThat(QueueSafety.of(quorum, WELL).effectOfLosing(N2)).isEqualTo(QueueSafety.Effect.AWAY);
+    }
+
+    @Test
+    void exclusiveAndReplyQueuesNeedNoMirror() {
+        assertThat(reason(with(PLAIN, Map.of("exclusive", true)), WELL)).isEqualTo(Reason.TEMPORARY);
+        assertThat(reason(with(PLAIN, Map.of("durable", false, "auto_delete", true)), WELL))
+                .isEqualTo(Reason.TEMPORARY);
+        assertThat(reason(with(PLAIN, Map.of("durable", false)), WELL)).isEqualTo(Reason.NO_POLICY);
+    }
+
+    private static Reason reason(QueueView queue, ClusterState cluster) {
+        return QueueSafety.of(queue, cluster).reason();
     }
 
     private static QueueSafety safety(ReplicaView... replicas) {
-        return QueueSafety.of(Samples.queue("q", 5, List.of(replicas), "ha"));
+        return QueueSafety.of(Samples.queue("q", 5, List.of(replicas), "ha"), WELL);
     }
 
-    private static QueueView transientQueue() {
-        QueueView q = Samples.queue("q", 5, List.of(Samples.leader(N1)), null);
-        return new QueueView(
-                q.name(),
-                q.vhost(),
-                q.type(),
-                false,
-                false,
-                false,
-                q.arguments(),
-                q.leader(),
-                q.state(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                q.effectivePolicy(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                q.figures(),
-                null,
-                null,
-                q.replication());
+    private static QueueView with(QueueView queue, Map<String, Object> fields) {
+        ObjectNode tree = (ObjectNode) Json.tree(queue);
+        tree.setAll((ObjectNode) Json.tree(fields));
+        return Json.view(tree, QueueView.class);
+    }
+
+    private static NodeView paused(String name) {
+        return Json.view(((ObjectNode) Json.tree(Samples.node(name, true))).put("paused", true), NodeView.class);
+    }
+
+    /** The first node is the Raft leader. */
+    private static ClusterState running(String... names) {
+        return new ClusterState(
+                Stream.of(N1, N2, N3)
+                        .map(name -> Samples.node(name, List.of(names).contains(name)))
+                        .toList(),
+                Map.of());
+    }
+
+    private static ClusterState withFirst(NodeView first, boolean areOthersRunning) {
+        return new ClusterState(
+                List.of(first, Samples.node(N2, areOthersRunning), Samples.node(N3, areOthersRunning)), Map.of());
     }
 }

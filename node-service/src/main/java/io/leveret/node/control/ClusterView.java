@@ -97,6 +97,10 @@ final class ClusterView {
 
     /** The metadata. It is up to date if that is quick, else it is what this node has applied. */
     ClusterImage image() {
+        if (!scope.store().hasMajority()) {
+            // Nobody would answer, and a page that shows the incident asks many times.
+            return scope.store().cluster();
+        }
         try {
             return scope.store()
                     .clusterUpToDate()

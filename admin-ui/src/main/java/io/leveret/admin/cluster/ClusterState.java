@@ -1,0 +1,103 @@
+package io.leveret.admin.cluster;
+
+import io.leveret.model.view.NodeFigures;
+import io.leveret.model.view.NodeView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes at one moment: which of them serve clients, and what that means for the whole cluster. Immutable. */
+public final class ClusterState {
+    /**
+     * What this admin knows of the time at which a node went down.
+     *
+     * @param noticed when this admin first found it down
+     * @param led the number of queues that it led before; null if this admin has not seen it go down
+     */
+    public record Absence(Instant noticed, @Nullable Integer led) {}
+
+    private final List<NodeView> nodes;
+    private final Map<String, Absence> absences;
+    private final List<String> down;
+    private final List<String> paused;
+    private final List<String> alarmed;
+    private final boolean hasMajority;
+    private final int brokers;
+
+    /** @param absences by the name of the node */
+    public ClusterState(List<NodeView> nodes, Map<String, Absence> absences) {
+        this.nodes = List.copyOf(nodes);
+        this.absences = Map.copyOf(absences);
+        this.down = names(nodes, node -> !node.isRunning());
+        this.paused = names(nodes, node -> node.isRunning() && !serves(node));
+        this.alarmed = names(nodes, ClusterState::hasAlarm);
+        this.brokers = names(nodes, node -> !"witness".equals(node.role())).size();
+        // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
+        this.hasMajority = names(nodes, ClusterState::serves).size() * 2 > nodes.size()
+                || nodes.stream().anyMatch(node -> node.isRaftLeader() && serves(node));
+    }
+
+    /** All nodes, running or not. */
+    public List<NodeView> nodes() {
+        return nodes;
+    }
+
+    /** The nodes that do not answer. The metadata may still record them as live. */
+    public List<String> down() {
+        return down;
+    }
+
+    /** The nodes that run and serve nobody, because they have no majority or their disk hangs. */
+    public List<String> paused() {
+        return paused;
+    }
+
+    /** The nodes with a memory or disk alarm. Each blocks the publishers of all nodes. */
+    public List<String> alarmed() {
+        return alarmed;
+    }
+
+    /** The number of nodes that may hold queues. */
+    public int brokers() {
+        return brokers;
+    }
+
+    /** Whether enough nodes serve to agree on anything. */
+    public boolean hasMajority() {
+        return hasMajority;
+    }
+
+    /** Whether the majority survives the loss of one more node. */
+    public boolean hasSpareNode() {
+        return (nodes.size() - down.size() - paused.size() - 1) * 2 > nodes.size();
+    }
+
+    /** Whether no node is down, paused or in alarm. */
+    public boolean isWell() {
+        return down.isEmpty() && paused.isEmpty() && alarmed.isEmpty();
+    }
+
+    /** Null for a node that runs. */
+    public @Nullable Absence absence(String node) {
+        return absences.get(node);
+    }
+
+    private static List<String> names(List<NodeView> nodes, Predicate<NodeView> test) {
+        return nodes.stream().filter(test).map(NodeView::name).toList();
+    }
+
+    private static boolean serves(NodeView node) {
+        NodeFigures figures = node.figures();
+        return node.isRunning()
+                && !node.isPaused()
+                && (figures == null || !Boolean.TRUE.equals(figures.isDiskHanging()));
+    }
+
+    private static boolean hasAlarm(NodeView node) {
+        NodeFigures figures = node.figures();
+        return figures != null
+                && (Boolean.TRUE.equals(figures.isMemoryAlarm()) || Boolean.TRUE.equals(figures.isDiskAlarm()));
+    }
+}

@@ -1,0 +1,55 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.Words;
+import io.leveret.model.view.NodeView;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A node that is down: since when, and what it held. */
+public record DeadNode(String name, String since, String held) {
+
+    /** @param queues those that the user sees */
+    static List<DeadNode> all(ClusterState cluster, List<QueueSafety> queues, Clock clock) {
+        return cluster.nodes().stream()
+                .filter(node -> !node.isRunning())
+                .map(node -> new DeadNode(
+                        node.name(), since(cluster.absence(node.name()), clock), held(node, cluster, queues)))
+                .toList();
+    }
+
+    public String shortName() {
+        return Words.shortNode(name);
+    }
+
+    public String host() {
+        return name.substring(name.indexOf('@') + 1);
+    }
+
+    private static String since(ClusterState.@Nullable Absence absence, Clock clock) {
+        if (absence == null) {
+            return "";
+        }
+        String time = "since " + Words.time(absence.noticed()) + " UTC";
+        return absence.led() == null
+                ? time + " or earlier"
+                : time + " (" + Words.duration(Duration.between(absence.noticed(), clock.instant())) + ")";
+    }
+
+    private static String held(NodeView node, ClusterState cluster, List<QueueSafety> queues) {
+        if ("witness".equals(node.role())) {
+            return "It is a witness: it holds no queues, but its vote is missing.";
+        }
+        ClusterState.Absence absence = cluster.absence(node.name());
+        Integer led = absence == null ? null : absence.led();
+        long waiting = queues.stream()
+                .filter(queue -> node.name().equals(queue.queue().leader()))
+                .count();
+        return (led == null ? "" : "It led " + Words.count(led, "queue") + ". ")
+                + "It has copies of " + Words.count((long) node.leaders() + node.mirrors(), "queue") + "."
+                + (waiting == 0 ? "" : " No other node has taken over " + Words.count(waiting, "queue") + ".");
+    }
+}

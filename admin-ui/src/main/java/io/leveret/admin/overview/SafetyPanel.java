@@ -1,0 +1,96 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.Advice;
+import io.leveret.admin.safety.NodeLoss;
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Verdicts;
+import io.leveret.admin.web.Words;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The panel "What is safe" of the overview.
+ *
+ * @param groups the queues that are not safe, by reason, the worst first
+ * @param losses what the loss of each node would cost; empty while the cluster is paused
+ * @param isUrgent whether the panel comes before the figures. Queues that nobody has mirrored are no incident.
+ */
+public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
+    private static final int EXAMPLES = 3;
+
+    /** A link to a queue. */
+    public record Example(String name, String link) {}
+
+    /** The queues that have one reason, and need the same step. */
+    public record Group(QueueSafety.Reason reason, long count, List<Example> examples, String advice) {
+        public Pill verdict() {
+            return Verdicts.pill(reason.verdict());
+        }
+
+        public String rowClass() {
+            return Verdicts.rowClass(reason.verdict());
+        }
+
+        /** "33 queues have no mirroring policy" */
+        public String finding() {
+            return Words.count(count, "queue") + (count == 1 ? " has " : " have ") + Verdicts.finding(reason);
+        }
+
+        /** The list of these queues. */
+        public String link() {
+            return "/queues?reason=" + reason.name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Whether the step is taken in the form of policies. */
+        public boolean needsPolicy() {
+            return reason == QueueSafety.Reason.NO_POLICY;
+        }
+    }
+
+    static SafetyPanel of(List<QueueSafety> queues, ClusterState cluster) {
+        Map<QueueSafety.Reason, List<QueueSafety>> byReason =
+                new TreeMap<>(queues.stream().collect(Collectors.groupingBy(QueueSafety::reason)));
+        Map<QueueSafety.Verdict, Long> counts = new EnumMap<>(QueueSafety.Verdict.class);
+        List<Group> groups = new ArrayList<>();
+        byReason.forEach((reason, same) -> {
+            long count = same.size();
+            counts.merge(reason.verdict(), count, Long::sum);
+            if (!reason.verdict().isFine()) {
+                String advice = count == 1 ? Advice.of(same.get(0)) : Advice.of(reason, cluster);
+                groups.add(new Group(reason, count, examples(same), advice));
+            }
+        });
+        List<LossRow> losses = cluster.nodes().stream()
+                .filter(node -> cluster.hasMajority() && node.isRunning() && !"witness".equals(node.role()))
+                .map(node -> new LossRow(NodeLoss.of(node.name(), queues, cluster)))
+                .toList();
+        boolean isUrgent = !cluster.isWell()
+                || groups.stream().anyMatch(group -> group.reason().verdict() != QueueSafety.Verdict.ONE_COPY);
+        return new SafetyPanel(Verdicts.summary(cluster, counts), groups, losses, others(counts), isUrgent);
+    }
+
+    private static List<Example> examples(List<QueueSafety> queues) {
+        return queues.stream()
+                .limit(EXAMPLES)
+                .map(QueueSafety::queue)
+                .map(queue -> new Example(queue.name(), Paths.queue(queue.vhost(), queue.name())))
+                .toList();
+    }
+
+    private static String others(Map<QueueSafety.Verdict, Long> counts) {
+        long safe = counts.getOrDefault(QueueSafety.Verdict.SAFE, 0L);
+        long temporary = counts.getOrDefault(QueueSafety.Verdict.TEMPORARY, 0L);
+        return (safe == 0 ? "" : Words.count(safe, "queue") + " would survive the loss of any one node. ")
+                + (temporary == 0
+                        ? ""
+                        : "No mirror is needed for " + Words.count(temporary, "exclusive or reply queue") + ".");
+    }
+}

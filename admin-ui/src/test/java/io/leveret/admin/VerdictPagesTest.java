@@ -1,0 +1,55 @@
+package io.leveret.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that all pages give the same verdicts, and where the overview puts them. */
+class VerdictPagesTest extends WithoutBrowserTest {
+    @Test
+    void withoutAMajorityNoPageSaysSafe() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, false),
+                        Samples.node(Samples.N2, false),
+                        Samples.node(Samples.N3, true)));
+        NODE.shows("/nodes/rabbit1%40localhost", Samples.node(Samples.N1, false));
+        logIn("guest", "pw");
+        for (String path : List.of("/", "/queues", "/queues/%2F/orders.new", "/cluster")) {
+            assertThat(get(path).body())
+                    .as(path)
+                    .contains("1 of 3 nodes · paused, no majority", "pill bad\">Paused<")
+                    .contains("Start rabbit1@localhost and rabbit2@localhost.")
+                    .doesNotContain(">Safe<", "Nothing to do");
+        }
+        assertThat(get("/").body()).containsSubsequence("id=\"safety\"", "id=\"totals\"");
+        assertThat(get("/nodes/rabbit1@localhost").body())
+                .contains("rabbit1@localhost is down since", "No other node has taken over 1 queue")
+                .contains("bin/leveret start rabbit1");
+    }
+
+    @Test
+    void queuesWithoutAPolicyAreOneLineAfterTheFigures() throws Exception {
+        NODE.shows(
+                "/queues",
+                Stream.of("a", "b", "c", "d")
+                        .map(name -> Samples.queue(name, 0, List.of(Samples.leader(Samples.N1)), null))
+                        .toList());
+        logIn("guest", "pw");
+        assertThat(get("/").body())
+                .containsSubsequence(
+                        "id=\"totals\"",
+                        "/queues?reason=no_policy",
+                        "4 queues have no mirroring policy",
+                        "Mirror them");
+    }
+
+    @Test
+    void theListFiltersByReason() throws Exception {
+        logIn("guest", "pw");
+        assertThat(get("/queues?reason=no_policy").body()).contains(">plain<").doesNotContain(">orders.old<");
+    }
+}
