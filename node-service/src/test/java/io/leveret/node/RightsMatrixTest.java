@@ -37,6 +37,7 @@ class RightsMatrixTest {
     /** Only a user's tags decide about these, and the admin checks them. */
     private static final Set<String> DECIDED_BY_TAGS = Set.of(
             "connections",
+            "queue-list", // only reads
             "users",
             "user-limits",
             "permissions",

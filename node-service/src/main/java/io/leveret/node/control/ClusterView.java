@@ -12,6 +12,8 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueFault;
+import io.leveret.node.metrics.QueueReport;
+import io.leveret.node.metrics.RecentQueues;
 import io.leveret.node.runtime.Interruption;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -130,23 +133,45 @@ final class ClusterView {
             all.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
             return local(all, selection).thenApply(Totals::summed);
         }
+        if (!parts.contains(Part.QUEUES)) {
+            return read(parts, List.of(), selection);
+        }
+        boolean isAll = selection.equals(Selection.ALL);
+        RecentQueues recent = scope.figures().recentQueues();
+        List<QueueReport> kept = isAll && parts.contains(Part.RECENT) ? recent.get() : null;
+        List<QueueFault> faults = faults(selection);
+        Collection<QueuePlacement> asked =
+                kept == null ? selection.of(scope.store().cluster()) : List.of();
+        return read(parts, asked, selection).thenApply(report -> {
+            List<QueueReport> queues = kept == null ? Objects.requireNonNull(report.queues()) : kept;
+            if (isAll && kept == null) {
+                recent.keep(queues);
+            }
+            return report.withQueues(parts.contains(Part.BY_VHOST) ? Totals.byVhost(queues) : queues, faults);
+        });
+    }
+
+    /** The report of this node about some queues, with the faults of all. */
+    CompletableFuture<NodeReport> local(Collection<QueuePlacement> queues) {
+        List<QueueFault> faults = faults(Selection.ALL);
+        return read(Set.of(Part.QUEUES), queues, Selection.ALL)
+                .thenApply(report -> report.withQueues(Objects.requireNonNull(report.queues()), faults));
+    }
+
+    private CompletableFuture<NodeReport> read(
+            Set<Part> parts, Collection<QueuePlacement> queues, Selection selection) {
         ClusterImage image = scope.store().cluster();
         NodeName self = scope.store().localNode();
-        List<QueueName> led = !parts.contains(Part.QUEUES)
-                ? List.of()
-                : selection.of(image).stream()
-                        .filter(placement -> placement.isLedBy(self))
-                        .map(QueuePlacement::queue)
-                        .toList();
+        List<QueueName> led = queues.stream()
+                .filter(placement -> placement.isLedBy(self))
+                .map(QueuePlacement::queue)
+                .toList();
         Set<String> owners = led.stream()
                 .map(queue -> image.definitions().owner(queue))
                 .filter(Objects::nonNull)
                 .map(QueueOwner::toString)
                 .collect(Collectors.toSet());
-        return scope.figures()
-                .report(parts, led, owners, selection.windows)
-                .thenApply(report -> parts.contains(Part.QUEUES) ? report.withFaults(faults(selection)) : report)
-                .toCompletableFuture();
+        return scope.figures().report(parts, led, owners, selection.windows).toCompletableFuture();
     }
 
     private List<QueueFault> faults(Selection selection) {
@@ -155,12 +180,39 @@ final class ClusterView {
 
     /** The reports of all live nodes, without those that do not answer. */
     List<NodeReport> reports(Set<Part> parts, Selection selection) {
+        return ofLiveNodes(local(parts, selection), node -> remote(node, parts, selection));
+    }
+
+    /**
+     * The answers of all live nodes to a question about their queues, without those that do not answer.
+     *
+     * @param own the answer of this node
+     * @param fromReport finds the answer in the report of all queues, for a node whose release does not know the question
+     */
+    <T> List<T> answers(
+            CompletableFuture<T> own, String path, Object question, Class<T> type, Function<NodeReport, T> fromReport) {
+        byte[] body = Json.bytes(question);
+        return ofLiveNodes(
+                own,
+                node -> peers.ask(scope.store().cluster(), node, "POST", path, body)
+                        .<@Nullable T>thenCompose(answer -> switch (answer.status()) {
+                            case 200 -> CompletableFuture.completedFuture(Json.MAPPER.readValue(answer.body(), type));
+                            case 404 ->
+                                remote(node, Set.of(Part.QUEUES), Selection.ALL)
+                                        .<@Nullable T>thenApply(
+                                                report -> report == null ? null : fromReport.apply(report));
+                            default -> CompletableFuture.<@Nullable T>completedFuture(null);
+                        })
+                        .toCompletableFuture());
+    }
+
+    private <T> List<T> ofLiveNodes(CompletableFuture<T> own, Function<NodeName, CompletableFuture<@Nullable T>> ask) {
         NodeName self = scope.store().localNode();
-        List<CompletableFuture<@Nullable NodeReport>> asked = new ArrayList<>();
-        asked.add(local(parts, selection).thenApply(report -> report));
+        List<CompletableFuture<@Nullable T>> asked = new ArrayList<>();
+        asked.add(own.thenApply(answer -> answer));
         for (ClusterNode node : scope.store().cluster().nodes().values()) {
             if (node.isLive() && !node.name().equals(self)) {
-                asked.add(remote(node.name(), parts, selection));
+                asked.add(ask.apply(node.name()));
             }
         }
         return answered(asked).stream().filter(Objects::nonNull).toList();
@@ -184,7 +236,7 @@ final class ClusterView {
         }
         return peers.ask(scope.store().cluster(), node, "GET", "/node/report" + query, new byte[0])
                 .thenApply(answer ->
-                        answer.status() == 200 ? Json.convert(Json.parse(answer.body()), NodeReport.class) : null)
+                        answer.status() == 200 ? Json.MAPPER.readValue(answer.body(), NodeReport.class) : null)
                 .toCompletableFuture();
     }
 
@@ -237,6 +289,15 @@ final class ClusterView {
             }
         }
         return told;
+    }
+
+    /** These parts, from a recent reading if the request allows that. */
+    static Set<Part> recentIfAllowed(ControlRequest request, Part... parts) {
+        Set<Part> all = new HashSet<>(List.of(parts));
+        if (request.flag("recent")) {
+            all.add(Part.RECENT);
+        }
+        return all;
     }
 
     /** The parts that a query names. */

@@ -34,7 +34,9 @@ public final class ControlApi {
         new HealthResource(resources, clock).addTo(routes);
         new ConnectionResource(resources).addTo(routes);
         new QueueResource(resources).addTo(routes);
+        new QueueListResource(resources).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
+        new TopologyResource(resources).addTo(routes);
         new MessageResource(resources, clock).addTo(routes);
         new MaintenanceResource(resources).addTo(routes);
         new BackupResource(resources).addTo(routes);

@@ -46,6 +46,12 @@ record ControlRequest(
         return "true".equals(query.get(name));
     }
 
+    /** The number of the page in the query, from 1. */
+    int page() {
+        String page = query.getOrDefault("page", "");
+        return page.matches("[1-9][0-9]{0,8}") ? Integer.parseInt(page) : 1;
+    }
+
     /** The body as a JSON object. An empty body counts as an empty object. */
     JsonNode json() {
         JsonNode json = Json.parse(body);

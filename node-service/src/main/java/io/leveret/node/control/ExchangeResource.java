@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.control.BindingPage;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
@@ -43,6 +44,7 @@ final class ExchangeResource {
                 .add("PUT", "exchanges/{}/{}", this::declare)
                 .add("DELETE", "exchanges/{}/{}", this::delete)
                 .add("GET", "exchanges/{}/{}/bindings/source", this::bindingsFrom)
+                .add("GET", "exchanges/{}/{}/bindings/source/page", this::pageOfBindings)
                 .add("GET", "exchanges/{}/{}/bindings/destination", this::bindingsToExchange)
                 .add("GET", "queues/{}/{}/bindings", this::bindingsToQueue)
                 .add("GET", "bindings", this::allBindings)
@@ -170,6 +172,25 @@ final class ExchangeResource {
         ClusterImage image = resources.imageWith(source.vhost());
         return Answer.of(views(
                 image.definitions(), source.vhost(), binding -> binding.source().equals(source)));
+    }
+
+    private Answer pageOfBindings(ControlRequest request) {
+        ExchangeName source = name(request);
+        DefinitionsImage image = resources.imageWith(source.vhost()).definitions();
+        String text = request.query().getOrDefault("text", "");
+        if (source.value().isEmpty()) {
+            return Answer.of(BindingPage.of(
+                    image.queues(source.vhost()).keySet(),
+                    queue -> queue.contains(text),
+                    request.page(),
+                    queue -> view(implied(source.vhost(), queue))));
+        }
+        return Answer.of(BindingPage.of(
+                image.bindingsFrom(source),
+                binding -> binding.destination().name().contains(text)
+                        || binding.bindingKey().contains(text),
+                request.page(),
+                ExchangeResource::view));
     }
 
     private Answer bindingsToExchange(ControlRequest request) {

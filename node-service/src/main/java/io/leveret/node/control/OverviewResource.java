@@ -8,7 +8,7 @@ import io.leveret.model.view.NodeView;
 import io.leveret.model.view.OverviewView;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.NodeLoad;
 import io.leveret.node.control.ClusterView.Selection;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
@@ -41,14 +41,17 @@ final class OverviewResource {
     }
 
     private Answer overview(ControlRequest request) {
-        return Answer.of(overview(request.flag("disable_stats"), Selection.ALL.withSamples(request)));
+        return Answer.of(overview(
+                request.flag("disable_stats"),
+                ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE),
+                Selection.ALL.withSamples(request)));
     }
 
-    private OverviewView overview(boolean isPlain, Selection selection) {
+    private OverviewView overview(boolean isPlain, Set<Part> parts, Selection selection) {
         ClusterView cluster = resources.cluster();
         ControlScope scope = cluster.scope();
         ClusterImage image = cluster.image();
-        List<NodeReport> reports = isPlain ? List.of() : cluster.reports(Set.of(Part.TOTALS, Part.NODE), selection);
+        List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, selection);
         NodeTotals totals = Totals.sum(reports);
         return new OverviewView(
                 NodeFacts.COMPATIBLE_VERSION,
@@ -130,20 +133,14 @@ final class OverviewResource {
         Map<String, NodeReport> reports = new HashMap<>();
         cluster.reports(Set.of(Part.NODE), Selection.ALL.withSamples(request))
                 .forEach(report -> reports.put(report.node(), report));
-        Map<NodeName, int[]> counts = new HashMap<>();
-        for (QueuePlacement placement : image.placements().values()) {
-            for (NodeName node : placement.nodes()) {
-                counts.computeIfAbsent(node, key -> new int[2])[placement.isLedBy(node) ? 0 : 1]++;
-            }
-        }
         List<NodeView> list = new ArrayList<>();
         for (ClusterNode node : image.nodes().values()) {
-            list.add(view(node, reports.get(node.name().value()), counts.getOrDefault(node.name(), new int[2])));
+            list.add(view(node, reports.get(node.name().value()), image.load(node.name())));
         }
         return list;
     }
 
-    private NodeView view(ClusterNode node, @Nullable NodeReport report, int[] counts) {
+    private NodeView view(ClusterNode node, @Nullable NodeReport report, NodeLoad load) {
         ControlScope scope = resources.scope();
         boolean isSelf = node.name().equals(scope.store().localNode());
         NodeFigures figures = report == null ? null : report.figures();
@@ -157,8 +154,8 @@ final class OverviewResource {
                 report == null ? null : report.version(),
                 node.name().equals(scope.store().raftLeader()),
                 report != null && report.isPaused(),
-                counts[0],
-                counts[1],
+                load.leaders(),
+                load.replicas() - load.leaders(),
                 report == null ? null : counters(report),
                 report == null ? null : report.memory());
     }

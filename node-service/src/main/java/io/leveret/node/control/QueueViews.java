@@ -148,7 +148,8 @@ final class QueueViews {
                 : "running";
     }
 
-    private Map<String, QueueFault> faults(QueueName queue) {
+    /** What is wrong with the copies of a queue, by node. */
+    Map<String, QueueFault> faults(QueueName queue) {
         return faults.getOrDefault(queue, Map.of());
     }
 

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.control.ClusterView.Selection;
 import io.leveret.node.control.LedQueues.MirrorProgress;
 import java.util.ArrayList;
@@ -58,8 +59,13 @@ final class SyncProgress {
     }
 
     /** Whether a live mirror of the queue is not in sync. */
-    private static boolean isBehind(ClusterImage image, QueuePlacement placement) {
-        return placement.replicas().stream().anyMatch(replica -> !replica.isInSync() && image.isLive(replica.node()));
+    static boolean isBehind(ClusterImage image, QueuePlacement placement) {
+        for (Replica replica : placement.replicas()) {
+            if (!replica.isInSync() && image.isLive(replica.node())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The progress of the mirrors of queues that this node leads. */

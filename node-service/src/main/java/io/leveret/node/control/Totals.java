@@ -15,7 +15,9 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Sums of statistics. */
@@ -73,6 +75,16 @@ final class Totals {
                 report.isPaused(),
                 totals,
                 null);
+    }
+
+    /** One report without a name for each vhost. It has the sums of the lengths and counters of its queues. */
+    static List<QueueReport> byVhost(List<QueueReport> queues) {
+        List<QueueReport> sums = new ArrayList<>();
+        queues.stream()
+                .collect(Collectors.groupingBy(QueueReport::vhost))
+                .forEach((vhost, its) -> sums.add(new QueueReport(
+                        vhost, "", QueueFigures.of(totals(its)), of(its), null, Set.of(), null, List.of(), null)));
+        return sums;
     }
 
     /** The sum over all nodes. */

@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -55,7 +54,10 @@ final class VhostResource {
     private List<NodeReport> reports(ControlRequest request, ClusterView cluster, Selection selection) {
         return request.flag("disable_stats")
                 ? List.of()
-                : cluster.reports(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS), selection);
+                : cluster.reports(
+                        ClusterView.recentIfAllowed(
+                                request, Part.QUEUES, Part.BY_VHOST, Part.CONNECTIONS, Part.CHANNELS),
+                        selection);
     }
 
     private Answer all(ControlRequest request) {

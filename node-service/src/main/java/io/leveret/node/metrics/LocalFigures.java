@@ -35,6 +35,7 @@ public final class LocalFigures {
     private final NodeClock clock;
     private final BooleanSupplier isPaused;
     private final Rates rates;
+    private final RecentQueues recentQueues;
 
     public LocalFigures(
             NodeFacts facts,
@@ -50,6 +51,7 @@ public final class LocalFigures {
         this.clock = clock;
         this.isPaused = isPaused;
         this.rates = new Rates(clock);
+        this.recentQueues = new RecentQueues(clock);
     }
 
     /** The reason why publishers are blocked, on this node as on all others; null when they are not. */
@@ -73,6 +75,11 @@ public final class LocalFigures {
     /** The name, limits and alarms of this node. */
     public NodeFacts facts() {
         return facts;
+    }
+
+    /** The last reading of all queues. */
+    public RecentQueues recentQueues() {
+        return recentQueues;
     }
 
     /** The counts of created and deleted queues. */

@@ -39,11 +39,11 @@ public record NodeReport(
         @Nullable NodeTotals totals,
         @Nullable List<QueueFault> faults) {
 
-    /** The same report with what is wrong with the node's copies of queues. */
-    public NodeReport withFaults(List<QueueFault> found) {
+    /** The same report with these queues, and with what is wrong with the node's copies of queues. */
+    public NodeReport withQueues(List<QueueReport> led, List<QueueFault> found) {
         return new NodeReport(
                 node,
-                queues,
+                led,
                 owners,
                 connections,
                 channels,
@@ -69,6 +69,10 @@ public record NodeReport(
         EXCHANGES,
         NODE,
         /** Sums that replace the lists of queues, connections and channels. */
-        TOTALS
+        TOTALS,
+        /** Allows a sum for each vhost to replace its queues. Release 0.2.0 ignores this, and sends the queues. */
+        BY_VHOST,
+        /** Allows {@link RecentQueues} to replace the queues. Release 0.2.0 ignores this, too. */
+        RECENT
     }
 }

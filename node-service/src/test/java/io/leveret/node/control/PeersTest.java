@@ -26,6 +26,7 @@ import io.leveret.node.control.ClusterView.Selection;
 import io.leveret.node.control.LedQueues.MirrorProgress;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
+import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -187,6 +189,20 @@ class PeersTest {
         assertThat(OverviewResource.listeners(cluster, cluster.image()))
                 .extracting(ListenerView::node)
                 .containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void aPeerOfAnEarlierReleaseIsAskedForItsWholeReport() {
+        answers(PEERS.get(0), "/node/question", "\"new\"");
+        answers(PEERS.get(1), "/node/report", "{\"node\":\"old\"}");
+        assertThat(cluster()
+                        .answers(
+                                CompletableFuture.completedFuture("own"),
+                                "/node/question",
+                                Map.of(),
+                                String.class,
+                                NodeReport::node))
+                .containsExactly("own", "new", "old");
     }
 
     @Test

@@ -42,4 +42,32 @@ public record QueueFigures(
         @Nullable Integer consumers,
         @JsonProperty("consumer_utilisation") @Nullable Double consumerUtilisation,
         @JsonProperty("consumer_capacity") @Nullable Double consumerCapacity,
-        @Nullable Long memory) {}
+        @Nullable Long memory) {
+
+    /** Figures that have only the numbers of messages. */
+    public static QueueFigures of(OverviewView.QueueTotals totals) {
+        return new QueueFigures(
+                totals.messages(),
+                totals.messagesRate(),
+                totals.ready(),
+                totals.readyRate(),
+                totals.unacked(),
+                totals.unackedRate(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
+    }
+}

@@ -11,11 +11,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the policies that apply to the queues and exchanges of one vhost. Immutable; patterns are compiled once, so
+ * Finds the policies that apply to the queues and exchanges of one vhost. Any thread; patterns are compiled once, so
  * keep a matcher for as long as the vhost's policies stay as they are. Of several policies that match, the one with the
  * highest priority applies; of equal ones, the one whose name sorts first by code point.
  */
@@ -26,6 +27,11 @@ public final class PolicyMatcher {
 
     private final List<Row> policies;
     private final List<Row> operatorPolicies;
+
+    /** The merged policies, by their names. All queues with the same two share one. */
+    private final Map<Pair, EffectivePolicy> merged = new ConcurrentHashMap<>();
+
+    private record Pair(@Nullable String policy, @Nullable String operatorPolicy) {}
 
     /**
      * Compiles the policies of one vhost.
@@ -85,7 +91,9 @@ public final class PolicyMatcher {
     private EffectivePolicy effective(String name, Predicate<Row> covers) {
         PolicyDefinition policy = first(policies, name, covers);
         PolicyDefinition operatorPolicy = first(operatorPolicies, name, covers);
-        return EffectivePolicy.merge(policy, operatorPolicy);
+        Pair names =
+                new Pair(policy == null ? null : policy.name(), operatorPolicy == null ? null : operatorPolicy.name());
+        return merged.computeIfAbsent(names, first -> EffectivePolicy.merge(policy, operatorPolicy));
     }
 
     private static @Nullable PolicyDefinition first(List<Row> rows, String name, Predicate<Row> covers) {

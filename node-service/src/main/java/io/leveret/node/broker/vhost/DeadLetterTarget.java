@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param isAtLeastOnce whether a message stays until a queue has taken it
  * @param isDelay whether the queue only delays messages, and they did not die
  */
-record DeadLetterTarget(String exchange, @Nullable String routingKey, boolean isAtLeastOnce, boolean isDelay) {
+public record DeadLetterTarget(String exchange, @Nullable String routingKey, boolean isAtLeastOnce, boolean isDelay) {
     /** The target for a queue; null if it has no dead-letter exchange. */
-    static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
+    public static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
         String exchange = text(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
         return exchange == null
                 ? null

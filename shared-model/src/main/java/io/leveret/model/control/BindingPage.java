@@ -1,0 +1,27 @@
+package io.leveret.model.control;
+
+import io.leveret.model.view.BindingView;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A page of the bindings from an exchange.
+ *
+ * @param total the number of bindings without the filter
+ * @param matching the number of bindings that pass the filter
+ * @param page the number of this page, from 1
+ */
+public record BindingPage(List<BindingView> bindings, int total, int matching, int page) {
+    /** The number of bindings on a full page. */
+    public static final int SIZE = 100;
+
+    /** Cuts a page from a list, and converts only its elements. A number beyond the end gives the last page. */
+    public static <T> BindingPage of(Collection<T> all, Predicate<T> filter, int page, Function<T, BindingView> view) {
+        List<T> matching = all.stream().filter(filter).toList();
+        int shown = Math.max(1, Math.min(page, (matching.size() + SIZE - 1) / SIZE));
+        List<T> rows = matching.subList((shown - 1) * SIZE, Math.min(matching.size(), shown * SIZE));
+        return new BindingPage(rows.stream().map(view).toList(), all.size(), matching.size(), shown);
+    }
+}

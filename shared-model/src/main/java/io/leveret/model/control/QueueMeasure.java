@@ -1,0 +1,49 @@
+package io.leveret.model.control;
+
+import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.QueueFigures;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A figure by which queues can be compared. */
+public enum QueueMeasure {
+    READY,
+    UNACKED,
+    MESSAGES,
+    BYTES,
+    MEMORY,
+    CONSUMERS,
+    PUBLISH_RATE,
+    DELIVER_RATE,
+    ACK_RATE;
+
+    /** The name in a path. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The value for one queue; 0 when it is not known. */
+    public double of(@Nullable QueueFigures figures, @Nullable MessageStats stats) {
+        return switch (this) {
+            case READY -> count(figures, QueueFigures::ready);
+            case UNACKED -> count(figures, QueueFigures::unacked);
+            case MESSAGES -> count(figures, QueueFigures::messages);
+            case BYTES -> count(figures, QueueFigures::bytes);
+            case MEMORY -> count(figures, QueueFigures::memory);
+            case CONSUMERS -> count(figures, QueueFigures::consumers);
+            case PUBLISH_RATE -> rate(stats, MessageStats.Counter.PUBLISH);
+            case DELIVER_RATE -> rate(stats, MessageStats.Counter.DELIVER_GET);
+            case ACK_RATE -> rate(stats, MessageStats.Counter.ACK);
+        };
+    }
+
+    private static double count(@Nullable QueueFigures figures, Function<QueueFigures, @Nullable Number> figure) {
+        Number value = figures == null ? null : figure.apply(figures);
+        return value == null ? 0 : value.doubleValue();
+    }
+
+    private static double rate(@Nullable MessageStats stats, MessageStats.Counter counter) {
+        return stats == null ? 0 : stats.perSecond(counter);
+    }
+}
