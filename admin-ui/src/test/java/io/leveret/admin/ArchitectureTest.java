@@ -23,6 +23,7 @@ class ArchitectureTest {
             "vhost",
             "exchange",
             "binding",
+            "topology",
             "connection",
             "user",
             "definitions",

@@ -90,6 +90,12 @@ public record TableList<T>(
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
+    /** A page that a node has filtered and cut. Its links have these parameters. */
+    public static <T> TableList<T> cutElsewhere(
+            List<T> rows, int total, int matching, int page, int pageSize, Map<String, String> parameters) {
+        return new TableList<>(rows, total, matching, page, pageSize, "", parameters, "");
+    }
+
     public int pages() {
         return Math.max(1, (matching + pageSize - 1) / pageSize);
     }

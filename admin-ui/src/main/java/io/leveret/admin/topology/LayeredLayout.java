@@ -1,0 +1,195 @@
+package io.leveret.admin.topology;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Places the vertices of a small graph in columns, so that edges run from left to right (Sugiyama's method). An edge
+ * that closes a circle runs backwards. An edge gets a lane of its own in each column that it passes, so it never
+ * crosses a vertex. It also gets a lane at its right end, so that labels do not overlap. Pure.
+ */
+final class LayeredLayout {
+    private static final int LANE = 20;
+    private static final int VERTEX_HEIGHT_MIN = 44;
+    private static final int GAP = 10;
+
+    /** An edge between two different vertices, which are numbered from 0. */
+    record Arc(int from, int to) {}
+
+    /** The room of a vertex, or of an edge that passes a column. */
+    static final class Slot {
+        private final int heightMin;
+        private final List<Slot> left = new ArrayList<>();
+        private final List<Slot> right = new ArrayList<>();
+        private final List<Track> arriving = new ArrayList<>();
+        private int column;
+        private int top;
+
+        private Slot(int heightMin) {
+            this.heightMin = heightMin;
+        }
+
+        int column() {
+            return column;
+        }
+
+        int top() {
+            return top;
+        }
+
+        int height() {
+            return Math.max(heightMin, arriving.size() * LANE);
+        }
+
+        int middle() {
+            return top + height() / 2;
+        }
+    }
+
+    /** The slots of an edge from left to right, with both its vertices. */
+    record Track(int index, List<Slot> slots, boolean isBackwards) {
+        Slot last() {
+            return slots.get(slots.size() - 1);
+        }
+
+        /** The height at which it meets its right vertex. */
+        int lastY() {
+            List<Track> lanes = last().arriving;
+            return last().middle() + (2 * lanes.indexOf(this) + 1 - lanes.size()) * LANE / 2;
+        }
+
+        private int heightBeforeLast() {
+            return slots.get(slots.size() - 2).middle();
+        }
+    }
+
+    private final List<Slot> vertices = new ArrayList<>();
+    private final List<Track> tracks = new ArrayList<>();
+    private final NavigableMap<Integer, List<Slot>> columns = new TreeMap<>();
+
+    LayeredLayout(int count, List<Arc> arcs) {
+        for (int i = 0; i < count; i++) {
+            vertices.add(new Slot(VERTEX_HEIGHT_MIN));
+        }
+        chooseColumns(flowOrder(count, arcs), arcs);
+        vertices.forEach(this::addToColumn);
+        arcs.forEach(this::addTrack);
+        for (List<Slot> column : columns.values()) {
+            column.sort(Comparator.comparingInt(slot -> middleOf(slot.left)));
+            stack(column, slot -> middleOf(slot.left));
+        }
+        // Each vertex moves down to the first of its destinations, and then these move down to their first source.
+        columns.descendingMap().values().forEach(column -> stack(column, slot -> firstOf(slot.right)));
+        columns.values().forEach(column -> stack(column, slot -> Math.max(firstOf(slot.left), slot.middle())));
+        vertices.forEach(vertex -> vertex.arriving.sort(Comparator.comparingInt(Track::heightBeforeLast)));
+    }
+
+    Slot vertex(int index) {
+        return vertices.get(index);
+    }
+
+    /** In the order of the arcs. */
+    List<Track> tracks() {
+        return tracks;
+    }
+
+    int columns() {
+        return columns.size();
+    }
+
+    int height() {
+        return columns.values().stream()
+                .flatMap(List::stream)
+                .mapToInt(slot -> slot.top + slot.height())
+                .max()
+                .orElse(0);
+    }
+
+    /** Each vertex comes before its destinations, except in circles. The search enters these from outside if it can. */
+    private static List<Integer> flowOrder(int count, List<Arc> arcs) {
+        Set<Integer> reached = arcs.stream().map(Arc::to).collect(Collectors.toSet());
+        Set<Integer> seen = new HashSet<>();
+        Deque<Integer> order = new ArrayDeque<>();
+        IntStream.range(0, count)
+                .boxed()
+                .sorted(Comparator.comparing(reached::contains))
+                .forEachOrdered(vertex -> visit(vertex, arcs, seen, order));
+        return List.copyOf(order);
+    }
+
+    private static void visit(int vertex, List<Arc> arcs, Set<Integer> seen, Deque<Integer> order) {
+        if (seen.add(vertex)) {
+            for (Arc arc : arcs) {
+                if (arc.from() == vertex) {
+                    visit(arc.to(), arcs, seen, order);
+                }
+            }
+            order.addFirst(vertex);
+        }
+    }
+
+    private void chooseColumns(List<Integer> order, List<Arc> arcs) {
+        Set<Integer> placed = new HashSet<>();
+        for (int vertex : order) {
+            placed.add(vertex);
+            for (Arc arc : arcs) {
+                if (arc.from() == vertex && !placed.contains(arc.to())) {
+                    Slot next = vertex(arc.to());
+                    next.column = Math.max(next.column, vertex(vertex).column + 1);
+                }
+            }
+        }
+    }
+
+    private void addToColumn(Slot slot) {
+        columns.computeIfAbsent(slot.column, first -> new ArrayList<>()).add(slot);
+    }
+
+    private void addTrack(Arc arc) {
+        boolean isBackwards = vertex(arc.from()).column > vertex(arc.to()).column;
+        Slot first = vertex(isBackwards ? arc.to() : arc.from());
+        Slot last = vertex(isBackwards ? arc.from() : arc.to());
+        List<Slot> slots = new ArrayList<>(List.of(first));
+        for (int column = first.column + 1; column < last.column; column++) {
+            Slot lane = new Slot(0);
+            lane.column = column;
+            addToColumn(lane);
+            slots.add(lane);
+        }
+        slots.add(last);
+        for (int i = 1; i < slots.size(); i++) {
+            slots.get(i - 1).right.add(slots.get(i));
+            slots.get(i).left.add(slots.get(i - 1));
+        }
+        Track track = new Track(tracks.size(), slots, isBackwards);
+        last.arriving.add(track);
+        tracks.add(track);
+    }
+
+    /** Puts each slot as near to the wanted height as those above it allow. */
+    private static void stack(List<Slot> column, ToIntFunction<Slot> wantedMiddle) {
+        int free = GAP;
+        for (Slot slot : column) {
+            slot.top = Math.max(free, wantedMiddle.applyAsInt(slot) - slot.height() / 2);
+            free = slot.top + slot.height() + GAP;
+        }
+    }
+
+    private static int middleOf(List<Slot> slots) {
+        return (int) slots.stream().mapToInt(Slot::middle).average().orElse(0);
+    }
+
+    private static int firstOf(List<Slot> slots) {
+        return slots.stream().mapToInt(Slot::middle).min().orElse(0);
+    }
+}

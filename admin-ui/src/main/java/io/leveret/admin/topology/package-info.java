@@ -1,0 +1,5 @@
+/** The picture of exchanges, bindings and queues. */
+@NullMarked
+package io.leveret.admin.topology;
+
+import org.jspecify.annotations.NullMarked;
