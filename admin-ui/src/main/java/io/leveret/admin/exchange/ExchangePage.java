@@ -1,5 +1,7 @@
 package io.leveret.admin.exchange;
 
+import io.leveret.admin.web.FormFaultException;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
@@ -117,6 +119,8 @@ class ExchangePage {
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
+        TypedForm form = TypedForm.of(what, fields);
+        form.keep(flash);
         try {
             switch (what) {
                 case "bind" -> bind(in, name, fields, flash);
@@ -124,6 +128,8 @@ class ExchangePage {
                 case "publish" -> publish(in, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
+        } catch (FormFaultException wrong) {
+            form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
         }
@@ -137,7 +143,7 @@ class ExchangePage {
     private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
         BindingDeclaration declaration = new BindingDeclaration(
-                fields.getOrDefault("routing_key", ""), FormPairs.of(fields.getOrDefault("arguments", "")));
+                fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
         commands.apply(BindingMutations.bind(in, name, letter(fields), destination, declaration));
         flash.addFlashAttribute("done", "Bound to " + destination + ".");
     }

@@ -1,5 +1,7 @@
 package io.leveret.admin.exchange;
 
+import io.leveret.admin.web.FormFaultException;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
@@ -61,6 +63,10 @@ class ExchangePages {
             return Paths.exchange(exchange.vhost(), exchange.name());
         }
 
+        public String deleteLink() {
+            return ExchangeDeletion.link(exchange.vhost(), exchange.name());
+        }
+
         public String policyLink() {
             String policy = exchange.policy();
             return policy == null ? "/policies" : Paths.editPolicy("policies", exchange.vhost(), policy);
@@ -104,34 +110,36 @@ class ExchangePages {
                 .map(ExchangeRow::new)
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
+        model.addAttribute("editor", ExchangeHints.EDITOR);
         return "exchange/list";
     }
 
     @PostMapping("/exchanges")
-    String change(
+    String add(
             @RequestParam String in,
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
-        String delete = fields.get("delete");
-        String name = delete == null ? fields.getOrDefault("name", "") : delete;
+        TypedForm form = TypedForm.of("add", fields);
+        if (ExchangeHints.EDITOR.isPressed(form)) {
+            ExchangeHints.EDITOR.pressed(form).keep(flash);
+            return "redirect:/exchanges";
+        }
+        String name = form.value("name");
         try {
-            if (delete != null) {
-                commands.apply(ExchangeMutations.delete(in, name, true));
-                flash.addFlashAttribute("done", "Exchange " + name + " in " + in + " is deleted.");
-            } else {
-                ExchangeDeclaration declaration = new ExchangeDeclaration(
-                        fields.getOrDefault("type", "direct"),
-                        fields.getOrDefault("durable", "true").equals("true"),
-                        fields.getOrDefault("autoDelete", "false").equals("true"),
-                        fields.getOrDefault("internal", "false").equals("true"),
-                        Map.of());
-                commands.apply(ExchangeMutations.declare(in, name, declaration));
-                flash.addFlashAttribute("done", "Exchange " + name + " in " + in + " is declared.");
-            }
+            ExchangeDeclaration declaration = new ExchangeDeclaration(
+                    fields.getOrDefault("type", "direct"),
+                    !form.value("durable").equals("false"),
+                    form.value("autoDelete").equals("true"),
+                    form.value("internal").equals("true"),
+                    ExchangeHints.EDITOR.read(form));
+            boolean isNew = commands.apply(ExchangeMutations.declare(in, name, declaration)).isCreated();
+            flash.addFlashAttribute("done", "Exchange " + name + " in " + in + (isNew ? " is declared." : " already exists."));
+        } catch (FormFaultException wrong) {
+            form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+            form.refused(refused).keep(flash);
         }
         return "redirect:/exchanges";
     }

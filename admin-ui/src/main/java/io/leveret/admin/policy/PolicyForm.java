@@ -1,5 +1,6 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.web.DefinitionRow;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;

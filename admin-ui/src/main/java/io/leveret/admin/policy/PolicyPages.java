@@ -1,5 +1,6 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.web.DefinitionRow;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;

@@ -1,5 +1,7 @@
 package io.leveret.admin.queue;
 
+import io.leveret.admin.web.FormFaultException;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
@@ -79,6 +81,8 @@ class QueuePage {
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
         String back = "redirect:" + Paths.queue(in, name);
+        TypedForm form = TypedForm.of(what, fields);
+        form.keep(flash);
         try {
             switch (what) {
                 case "sync", "cancel_sync" -> synchronise(in, name, what, frame, flash);
@@ -90,6 +94,8 @@ class QueuePage {
                 case "delete" -> back = delete(in, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
+        } catch (FormFaultException wrong) {
+            form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
         }
@@ -158,7 +164,7 @@ class QueuePage {
     private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
         BindingDeclaration declaration = new BindingDeclaration(
-                fields.getOrDefault("routing_key", ""), FormPairs.of(fields.getOrDefault("arguments", "")));
+                fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
         commands.apply(BindingMutations.bind(in, source, "q", name, declaration));
         flash.addFlashAttribute("done", "Bound to " + source + ".");
     }

@@ -1,5 +1,7 @@
 package io.leveret.admin.queue;
 
+import io.leveret.admin.web.FormFaultException;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
@@ -85,6 +87,7 @@ class QueuePages {
                         .filter(NodeView::isRunning)
                         .map(NodeView::name)
                         .toList());
+        model.addAttribute("editor", QueueHints.EDITOR);
         return "queue/list";
     }
 
@@ -96,22 +99,29 @@ class QueuePages {
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
-        String node = fields.getOrDefault("node", "");
-        QueueDeclaration declaration = new QueueDeclaration(
+        TypedForm form = TypedForm.of("add", fields);
+        if (QueueHints.EDITOR.isPressed(form)) {
+            QueueHints.EDITOR.pressed(form).keep(flash);
+            return "redirect:/queues";
+        }
+        String node = form.value("node");
+        try {
+            QueueDeclaration declaration = new QueueDeclaration(
                 !"false".equals(fields.get("durable")),
                 "true".equals(fields.get("autoDelete")),
-                Map.of(),
+                QueueHints.EDITOR.read(form),
                 node.isEmpty() ? null : node);
-        try {
             boolean isNew = commands.apply(QueueMutations.declare(in, name, declaration))
                     .isCreated();
             flash.addFlashAttribute(
                     "done", isNew ? "Queue " + name + " is declared." : "Queue " + name + " already exists.");
             return "redirect:" + Paths.queue(in, name);
+        } catch (FormFaultException wrong) {
+            form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
-            return "redirect:/queues";
+            form.refused(refused).keep(flash);
         }
+        return "redirect:/queues";
     }
 
     private static List<Quick> quick(List<QueueRow> rows, HttpServletRequest request) {

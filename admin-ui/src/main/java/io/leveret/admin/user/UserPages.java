@@ -1,5 +1,6 @@
 package io.leveret.admin.user;
 
+import org.jspecify.annotations.Nullable;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
@@ -49,7 +50,7 @@ class UserPages {
 
     @GetMapping("/users")
     @Needs(Tag.ADMINISTRATOR)
-    String list(@ModelAttribute("frame") Frame frame, Model model) {
+    String list(@RequestParam Map<String, String> query, @ModelAttribute("frame") Frame frame, Model model) {
         List<PermissionView> permissions = queries.list(ControlPath.of("permissions"), PermissionView.class);
         List<TopicPermissionView> topics = queries.list(ControlPath.of("topic-permissions"), TopicPermissionView.class);
         List<UserRow> rows = queries.list(ControlPath.of("users"), UserView.class).stream()
@@ -63,7 +64,9 @@ class UserPages {
                                 .toList()))
                 .toList();
         model.addAttribute("rows", rows);
-        model.addAttribute("tags", Stream.of(Tag.values()).map(Tag::word).toList());
+        String edit = query.get("edit");
+        UserView edited = edit == null ? null : queries.get(UserMutations.path(edit), UserView.class);
+        model.addAttribute("forms", UserForms.of(edited, permissions, topics, query));
         return "user/list";
     }
 
@@ -113,18 +116,25 @@ class UserPages {
         UserView present =
                 queries.find(UserMutations.path(name), UserView.class).orElse(null);
         boolean isKept = password.isEmpty() && present != null;
+        List<String> all = tags(present, fields, tags);
         UserDeclaration declaration = new UserDeclaration(
                 password.isEmpty() ? null : password,
                 isKept && present != null ? present.passwordHash() : null,
                 isKept && present != null ? present.hashingAlgorithm() : null,
-                tags.stream().filter(tag -> !tag.isBlank()).toList());
+                all);
         commands.apply(UserMutations.save(name, declaration));
+        String saved = "User " + name + " is saved " + (all.isEmpty() ? "without tags." : "with the tags: " + String.join(", ", all) + ".");
         if (isKept) {
-            return "User " + name + " is saved. The password is unchanged.";
+            return saved + " The password is unchanged.";
         }
-        return password.isEmpty()
-                ? "User " + name + " is saved without a password, and cannot log in with one."
-                : "User " + name + " is saved.";
+        return password.isEmpty() ? saved + " The user has no password, and cannot log in with one." : saved;
+    }
+
+    /** Only a form that has shown the user's tags can take one away. */
+    private static List<String> tags(@Nullable UserView present, Map<String, String> fields, List<String> ticked) {
+        List<String> kept = present == null || fields.containsKey("edited") ? List.of() : present.tags();
+        List<String> typed = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
+        return Stream.of(kept, ticked, typed).flatMap(List::stream).map(String::strip).filter(tag -> !tag.isEmpty()).distinct().toList();
     }
 
     private void permitTopic(String name, Map<String, String> fields) {

@@ -1,5 +1,6 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.web.DefinitionRow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.LinkedHashMap;

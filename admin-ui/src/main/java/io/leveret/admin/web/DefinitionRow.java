@@ -1,6 +1,5 @@
-package io.leveret.admin.policy;
+package io.leveret.admin.web;
 
-import io.leveret.admin.web.Json;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the definition in the policy form: a key, a value as text, and the type of the value.
+ * A row of a policy's definition, or of arguments, in a form: a key, a value as text, and the type of the value.
  *
  * @param error what is wrong with the row; empty when it is valid
  */
@@ -32,7 +31,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
             return word;
         }
 
-        static Type of(@Nullable String word) {
+        public static Type of(@Nullable String word) {
             for (Type type : values()) {
                 if (type.word.equalsIgnoreCase(word == null ? "" : word)) {
                     return type;
@@ -43,7 +42,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** A value that does not have the chosen type. The message says why. */
-    static final class NotThisTypeException extends Exception {
+    public static final class NotThisTypeException extends Exception {
         private static final long serialVersionUID = 1L;
 
         NotThisTypeException(String message) {
@@ -51,12 +50,12 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         }
     }
 
-    static DefinitionRow of(String key, String value, Type type) {
+    public static DefinitionRow of(String key, String value, Type type) {
         return new DefinitionRow(key, value, type, "");
     }
 
     /** The row that shows a value. */
-    static DefinitionRow of(String key, Object value) {
+    public static DefinitionRow of(String key, Object value) {
         if (value instanceof Number) {
             return of(key, value.toString(), Type.NUMBER);
         }
@@ -69,16 +68,16 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         return of(key, value instanceof String text ? text : Json.text(value), Type.STRING);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return key.isBlank() && value.isBlank();
     }
 
-    DefinitionRow withError(String sentence) {
+    public DefinitionRow withError(String sentence) {
         return new DefinitionRow(key, value, type, sentence);
     }
 
     /** The value as a JSON value. */
-    Object parsed() throws NotThisTypeException {
+    public Object parsed() throws NotThisTypeException {
         String text = value.strip();
         return switch (type) {
             case STRING -> value;

@@ -1,0 +1,82 @@
+package io.leveret.admin.exchange;
+
+import io.leveret.model.view.BindingView;
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.model.view.ExchangeView;
+import io.leveret.admin.web.Frame;
+import org.springframework.web.bind.annotation.GetMapping;
+import java.util.List;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import io.leveret.admin.web.NoAccessException;
+import io.leveret.admin.web.Page;
+import io.leveret.admin.web.Paths;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+import org.springframework.web.bind.annotation.RequestParam;
+import java.util.stream.Stream;
+import io.leveret.admin.web.Words;
+/** Deletes an exchange, after a page has shown what is lost with it. */
+@Page
+class ExchangeDeletion {
+    private static final String PATH = "/exchange/delete";
+    private static final int BINDINGS_SHOWN = 20;
+
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    ExchangeDeletion(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    static String link(String vhost, String name) {
+        return PATH + "?in=" + Paths.encoded(vhost) + "&name=" + Paths.encoded(name);
+    }
+
+    @GetMapping(PATH)
+    String ask(@RequestParam String in, @RequestParam String name, @ModelAttribute("frame") Frame frame, Model model) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        ExchangeView exchange = queries.get(ExchangeMutations.path(in, name), ExchangeView.class);
+        List<BindingView> bindings = bindings(in, name);
+        List<ExchangeView.Incoming> publishers = exchange.incoming();
+        model.addAttribute("one", exchange);
+        model.addAttribute("back", Paths.exchange(in, name));
+        model.addAttribute("bindings", bindings.stream().limit(BINDINGS_SHOWN).toList());
+        model.addAttribute("count", bindings.size());
+        model.addAttribute("lost", Words.count(bindings.size(), "binding"));
+        model.addAttribute("publishers", Words.count(publishers == null ? 0 : publishers.size(), "open channel"));
+        return "exchange/delete";
+    }
+
+    /** @param seen the number of bindings that the user has agreed to lose */
+    @PostMapping(PATH)
+    String delete(@RequestParam String in, @RequestParam String name, @RequestParam(defaultValue = "0") int seen,
+            @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        try {
+            int count = bindings(in, name).size();
+            if (count > seen) {
+                flash.addFlashAttribute("refused", "The exchange has got more bindings meanwhile. Look at them first.");
+                return "redirect:" + link(in, name);
+            }
+            commands.apply(ExchangeMutations.delete(in, name, count == 0));
+            flash.addFlashAttribute("done", "Exchange " + name + " in " + in + " is deleted, with " + Words.count(count, "binding") + ".");
+            flash.addFlashAttribute("doneLink", Paths.history("exchange", in, name));
+        } catch (BrokerRefusedException refused) {
+            flash.addFlashAttribute("refused", refused.error().reason());
+        }
+        return "redirect:/exchanges";
+    }
+
+    /** The bindings from and to an exchange. One that leads back to the exchange is in both lists. */
+    private List<BindingView> bindings(String vhost, String name) {
+        return Stream.of("source", "destination")
+                .map(end -> ExchangeMutations.path(vhost, name).plus("bindings", end))
+                .flatMap(path -> queries.list(path, BindingView.class).stream())
+                .distinct()
+                .toList();
+    }
+}

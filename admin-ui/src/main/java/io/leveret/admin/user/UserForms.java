@@ -1,0 +1,48 @@
+package io.leveret.admin.user;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.leveret.model.view.PermissionView;
+import java.util.stream.Stream;
+import io.leveret.admin.security.Tag;
+import io.leveret.model.view.TopicPermissionView;
+import io.leveret.model.view.UserView;
+/**
+ * The values with which the forms of the page Users begin. They are those of a user when one is edited.
+ *
+ * @param name the edited user; empty for none
+ */
+public record UserForms(String name, List<String> tags, PermissionView permission, TopicPermissionView topic) {
+    private static final List<String> KNOWN_TAGS = Stream.of(Tag.values()).map(Tag::word).toList();
+
+    private static final String ALL = ".*";
+
+    /** @param query {@code in} and {@code exchange} choose among the user's permissions; otherwise the first is taken */
+    static UserForms of(@Nullable UserView user, List<PermissionView> permissions, List<TopicPermissionView> topics, Map<String, String> query) {
+        String name = user == null ? "" : user.name();
+        return new UserForms(name, user == null ? List.of() : user.tags(),
+                permissions.stream()
+                        .filter(one -> one.user().equals(name) && fits(query.get("in"), one.vhost()))
+                        .findFirst()
+                        .orElse(new PermissionView(name, "/", ALL, ALL, ALL)),
+                topics.stream()
+                        .filter(one -> one.user().equals(name) && fits(query.get("in"), one.vhost()))
+                        .filter(one -> fits(query.get("exchange"), one.exchange()))
+                        .findFirst()
+                        .orElse(new TopicPermissionView(name, "/", "amq.topic", ALL, ALL)));
+    }
+
+    private static boolean fits(@Nullable String wanted, String value) {
+        return wanted == null || wanted.equals(value);
+    }
+
+    public boolean isEditing() {
+        return !name.isEmpty();
+    }
+
+    /** The tags that have a box: those that give rights here, and all others of the user. */
+    public List<String> boxes() {
+        return Stream.concat(KNOWN_TAGS.stream(), tags.stream()).distinct().toList();
+    }
+}
