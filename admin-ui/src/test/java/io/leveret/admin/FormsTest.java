@@ -1,12 +1,14 @@
 package io.leveret.admin;
 
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.leveret.model.view.PermissionView;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.view.PermissionView;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** Arguments, properties of messages, edited users and deleted exchanges, without a browser. */
 class FormsTest extends AdminTest {
     private PageClient client;
@@ -33,7 +35,8 @@ class FormsTest extends AdminTest {
                 .contains("value=\"jobs\"", "name=\"key1\" value=\"own\"", "name=\"key2\" value=\"x-message-ttl\"")
                 .contains("selected=\"selected\">Transient", "selected=\"selected\">v1", "Milliseconds that a message");
         assertThat(send("/exchanges", "in=/&name=x&key1=first&key2=second&remove=1"))
-                .contains("name=\"key1\" value=\"second\"").doesNotContain("value=\"first\"");
+                .contains("name=\"key1\" value=\"second\"")
+                .doesNotContain("value=\"first\"");
         assertThat(NODE.changes()).isEmpty();
     }
 
@@ -45,26 +48,36 @@ class FormsTest extends AdminTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', value = {
-        "/queues; key1=x-expires&value1=soon; soon; is not a number",
-        "/queues; key1=twin&key2=twin; twin; is given twice",
-        "/exchanges; value1=orphan; orphan; but no key",
-        "/queue; do=publish&headers=a:1; a:1; headers cannot be read",
-        "/queue; do=publish&priority=256; 256; from 0 to 255",
-        "/queue; do=bind&source=x&arguments=any; any; arguments cannot be read",
-        "/exchange; do=publish&expiration=5s; 5s; Expiration is a whole number",
-        "/exchange; do=bind&destination=x&arguments=any; any; arguments cannot be read"})
-    void whatCannotBeReadIsRefusedAndStaysInItsField(String path, String fields, String value, String sentence) throws Exception {
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "/queues; key1=x-expires&value1=soon; soon; is not a number",
+                "/queues; key1=twin&key2=twin; twin; is given twice",
+                "/exchanges; value1=orphan; ''; but no key",
+                "/queue; do=publish&headers=a:1; a:1; headers cannot be read",
+                "/queue; do=publish&priority=256; 256; from 0 to 255",
+                "/queue; do=bind&source=x&arguments=any; any; arguments cannot be read",
+                "/exchange; do=publish&expiration=5s; 5s; Expiration is a whole number",
+                "/exchange; do=bind&destination=x&arguments=any; any; arguments cannot be read"
+            })
+    void whatCannotBeReadIsRefusedAndStaysInItsField(String path, String fields, String value, String sentence)
+            throws Exception {
         String name = path.equals("/queue") ? "plain" : "amq.topic";
-        assertThat(send(path, "in=/&name=" + name + "&" + fields)).contains(sentence)
+        assertThat(send(path, "in=/&name=" + name + "&" + fields))
+                .contains(sentence)
                 .containsPattern("value=\"" + value + "\"[^>]*aria-invalid=\"true\"");
         assertThat(NODE.changes()).isEmpty();
     }
 
     @Test
     void aMessageHasThePropertiesThatAreFilledIn() throws Exception {
-        client.post("/queue", "in=/&name=plain&do=publish&content_type=a/b&reply_to=r&correlation_id=7&priority=3&expiration=60&type=");
-        assertThat(sent()).contains("\"content_type\":\"a/b\",\"reply_to\":\"r\",\"correlation_id\":\"7\"", "\"priority\":3,\"expiration\":\"60\"}");
+        client.post(
+                "/queue",
+                "in=/&name=plain&do=publish&content_type=a/b&reply_to=r&correlation_id=7&priority=3&expiration=60&type=");
+        assertThat(sent())
+                .contains(
+                        "\"content_type\":\"a/b\",\"reply_to\":\"r\",\"correlation_id\":\"7\"",
+                        "\"priority\":3,\"expiration\":\"60\"}");
     }
 
     @Test
@@ -91,7 +104,8 @@ class FormsTest extends AdminTest {
         NODE.shows("/exchanges/%2F/shop/bindings/destination", List.of());
         NODE.on("DELETE /exchanges/%2F/shop", request -> FakeNode.empty(204));
 
-        assertThat(send("/exchange/delete", "in=/&name=shop&seen=0")).contains("more bindings meanwhile", "eu.#", "Delete exchange and 1 binding");
+        assertThat(send("/exchange/delete", "in=/&name=shop&seen=0"))
+                .contains("more bindings meanwhile", "eu.#", "Delete exchange and 1 binding");
         assertThat(NODE.changes()).isEmpty();
         assertThat(send("/exchange/delete", "in=/&name=shop&seen=1")).contains("is deleted, with 1 binding.");
     }

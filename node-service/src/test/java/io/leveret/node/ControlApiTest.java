@@ -349,6 +349,10 @@ class ControlApiTest {
                     200,
                     "\"publish_details\":{\"avg\":",
                     node.get("/queues/%2F/counted.q?msg_rates_age=60&msg_rates_incr=5"));
+            expect(
+                    200,
+                    "\"publish\":[null,",
+                    node.get("/past/queue?vhost=%2F&name=counted.q&rates=publish&age=600&step=10"));
             expect(400, "whole seconds from 1", node.get("/overview?msg_rates_age=60&msg_rates_incr=0"));
             assertThat(queue.body())
                     .contains("\"message_bytes_persistent\":10", "\"messages_ready_ram\":2", "\"len\":2");

@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.ColumnChoice;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
@@ -13,9 +14,7 @@ import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -26,34 +25,6 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** The lists of connections and channels. */
 @Page
 class ConnectionPages {
-    private static final TableList.Columns<ConnectionRow> CONNECTIONS = new TableList.Columns<>(
-            Map.of(
-                    "name", Comparator.comparing(ConnectionRow::name),
-                    "user",
-                            Comparator.comparing((ConnectionRow row) ->
-                                            row.connection().user())
-                                    .thenComparing(ConnectionRow::name),
-                    "node",
-                            Comparator.comparing((ConnectionRow row) ->
-                                            row.connection().node())
-                                    .thenComparing(ConnectionRow::name),
-                    "state",
-                            Comparator.comparing((ConnectionRow row) ->
-                                            row.connection().state())
-                                    .thenComparing(ConnectionRow::name)),
-            "name",
-            (row, text, parameters) -> text.test(row.name())
-                    || text.test(row.label())
-                    || text.test(row.connection().user()));
-
-    private static final TableList.Columns<ChannelView> CHANNELS = new TableList.Columns<>(
-            Map.of(
-                    "name", Comparator.comparing(ChannelView::name),
-                    "unacked", Comparator.comparing(ChannelView::unacked).thenComparing(ChannelView::name),
-                    "consumers", Comparator.comparing(ChannelView::consumers).thenComparing(ChannelView::name)),
-            "name",
-            (row, text, parameters) -> text.test(row.name()) || text.test(row.user()));
-
     private final BrokerQueries queries;
     private final BrokerCommands commands;
     private final Clock clock;
@@ -69,7 +40,8 @@ class ConnectionPages {
         List<ConnectionRow> rows = visible(frame).stream()
                 .map(connection -> new ConnectionRow(connection, clock))
                 .toList();
-        model.addAttribute("list", TableList.of(rows, CONNECTIONS, request));
+        model.addAttribute("list", TableList.of(rows, ConnectionColumns.SORTED, request));
+        model.addAttribute("columns", ColumnChoice.of("connections", ConnectionColumns.OFFERED, request));
         return "connection/list";
     }
 
@@ -95,10 +67,12 @@ class ConnectionPages {
 
     @GetMapping("/channels")
     String channels(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
-        List<ChannelView> channels = queries.list(ControlPath.of("channels"), ChannelView.class).stream()
+        List<ChannelRow> channels = queries.list(ControlPath.of("channels"), ChannelView.class).stream()
                 .filter(channel -> isVisible(frame, channel.vhost(), channel.user()))
+                .map(ChannelRow::new)
                 .toList();
-        model.addAttribute("list", TableList.of(channels, CHANNELS, request));
+        model.addAttribute("list", TableList.of(channels, ChannelColumns.SORTED, request));
+        model.addAttribute("columns", ColumnChoice.of("channels", ChannelColumns.OFFERED, request));
         return "connection/channels";
     }
 

@@ -5,12 +5,14 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
+import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.PastView;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,7 @@ class DetailPages {
         model.addAttribute("one", connection);
         model.addAttribute("channels", channels);
         model.addAttribute("client", shown(connection.clientProperties()));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.CONNECTION, "", name));
         return "connection/page";
     }
 
@@ -67,6 +70,7 @@ class DetailPages {
                 publishes == null
                         ? List.of()
                         : publishes.stream().map(PublishedRow::of).toList());
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.CHANNEL, "", name));
         return "connection/channel";
     }
 

@@ -1,23 +1,24 @@
 package io.leveret.admin.exchange;
 
-import io.leveret.model.view.BindingView;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.model.view.ExchangeView;
 import io.leveret.admin.web.Frame;
-import org.springframework.web.bind.annotation.GetMapping;
-import java.util.List;
-import org.springframework.ui.Model;
-import org.springframework.web.bind.annotation.ModelAttribute;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
-import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.servlet.mvc.support.RedirectAttributes;
-import org.springframework.web.bind.annotation.RequestParam;
-import java.util.stream.Stream;
 import io.leveret.admin.web.Words;
+import io.leveret.model.view.BindingView;
+import io.leveret.model.view.ExchangeView;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
 /** Deletes an exchange, after a page has shown what is lost with it. */
 @Page
 class ExchangeDeletion {
@@ -53,8 +54,12 @@ class ExchangeDeletion {
 
     /** @param seen the number of bindings that the user has agreed to lose */
     @PostMapping(PATH)
-    String delete(@RequestParam String in, @RequestParam String name, @RequestParam(defaultValue = "0") int seen,
-            @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
+    String delete(
+            @RequestParam String in,
+            @RequestParam String name,
+            @RequestParam(defaultValue = "0") int seen,
+            @ModelAttribute("frame") Frame frame,
+            RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
         try {
             int count = bindings(in, name).size();
@@ -63,7 +68,9 @@ class ExchangeDeletion {
                 return "redirect:" + link(in, name);
             }
             commands.apply(ExchangeMutations.delete(in, name, count == 0));
-            flash.addFlashAttribute("done", "Exchange " + name + " in " + in + " is deleted, with " + Words.count(count, "binding") + ".");
+            flash.addFlashAttribute(
+                    "done",
+                    "Exchange " + name + " in " + in + " is deleted, with " + Words.count(count, "binding") + ".");
             flash.addFlashAttribute("doneLink", Paths.history("exchange", in, name));
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());

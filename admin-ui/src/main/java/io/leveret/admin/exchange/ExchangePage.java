@@ -1,26 +1,28 @@
 package io.leveret.admin.exchange;
 
-import io.leveret.admin.web.FormFaultException;
-import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.CommandAnswer;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.web.FormFaultException;
 import io.leveret.admin.web.FormMessage;
 import io.leveret.admin.web.FormPairs;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.Json;
 import io.leveret.admin.web.NoAccessException;
+import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.PublishRequest;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.PastView;
 import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -107,6 +109,7 @@ class ExchangePage {
                 queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                         .map(BindingRow::from)
                         .toList());
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.EXCHANGE, in, exchange.name()));
         return "exchange/page";
     }
 
@@ -142,8 +145,8 @@ class ExchangePage {
 
     private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
-        BindingDeclaration declaration = new BindingDeclaration(
-                fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
+        BindingDeclaration declaration =
+                new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
         commands.apply(BindingMutations.bind(in, name, letter(fields), destination, declaration));
         flash.addFlashAttribute("done", "Bound to " + destination + ".");
     }

@@ -1,16 +1,17 @@
 package io.leveret.admin.exchange;
 
-import io.leveret.admin.web.FormFaultException;
-import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.web.ColumnChoice;
+import io.leveret.admin.web.FormFaultException;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.TableList;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.view.ExchangeView;
@@ -32,14 +33,24 @@ class ExchangePages {
     private static final TableList.Columns<ExchangeRow> COLUMNS = new TableList.Columns<>(
             Map.of(
                     "name",
-                            Comparator.comparing(ExchangeRow::name)
-                                    .thenComparing(row -> row.exchange().vhost()),
+                    Comparator.comparing(ExchangeRow::name)
+                            .thenComparing(row -> row.exchange().vhost()),
                     "type",
-                            Comparator.comparing(
-                                            (ExchangeRow row) -> row.exchange().type())
-                                    .thenComparing(ExchangeRow::name)),
+                    Comparator.comparing((ExchangeRow row) -> row.exchange().type())
+                            .thenComparing(ExchangeRow::name),
+                    "in",
+                    byRate(MessageStats.Counter.PUBLISH_IN),
+                    "out",
+                    byRate(MessageStats.Counter.PUBLISH_OUT)),
             "name",
             (row, text, parameters) -> text.test(row.name()));
+
+    private static final List<ColumnChoice.Column> OFFERED = List.of(
+            ColumnChoice.usual("vhost", "Virtual host"),
+            ColumnChoice.usual("type", "Type"),
+            ColumnChoice.usual("features", "Features"),
+            ColumnChoice.usual("in", "In /s"),
+            ColumnChoice.usual("out", "Out /s"));
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -98,9 +109,18 @@ class ExchangePages {
         }
 
         private String rate(MessageStats.Counter counter) {
-            MessageStats stats = exchange.messageStats();
-            return stats == null ? "0" : Words.rate(stats.perSecond(counter));
+            return Words.rate(perSecond(counter));
         }
+
+        private double perSecond(MessageStats.Counter counter) {
+            MessageStats stats = exchange.messageStats();
+            return stats == null ? 0 : stats.perSecond(counter);
+        }
+    }
+
+    private static Comparator<ExchangeRow> byRate(MessageStats.Counter counter) {
+        return Comparator.comparingDouble((ExchangeRow row) -> row.perSecond(counter))
+                .thenComparing(ExchangeRow::name);
     }
 
     @GetMapping("/exchanges")
@@ -111,6 +131,7 @@ class ExchangePages {
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("editor", ExchangeHints.EDITOR);
+        model.addAttribute("columns", ColumnChoice.of("exchanges", OFFERED, request));
         return "exchange/list";
     }
 
@@ -134,8 +155,10 @@ class ExchangePages {
                     form.value("autoDelete").equals("true"),
                     form.value("internal").equals("true"),
                     ExchangeHints.EDITOR.read(form));
-            boolean isNew = commands.apply(ExchangeMutations.declare(in, name, declaration)).isCreated();
-            flash.addFlashAttribute("done", "Exchange " + name + " in " + in + (isNew ? " is declared." : " already exists."));
+            boolean isNew = commands.apply(ExchangeMutations.declare(in, name, declaration))
+                    .isCreated();
+            flash.addFlashAttribute(
+                    "done", "Exchange " + name + " in " + in + (isNew ? " is declared." : " already exists."));
         } catch (FormFaultException wrong) {
             form.refused(wrong).keep(flash);
         } catch (BrokerRefusedException refused) {

@@ -12,10 +12,12 @@ import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Alarms;
 import io.leveret.admin.web.Frame;
+import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.TableList;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.NodeView;
+import io.leveret.model.view.PastView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.Comparator;
@@ -120,6 +122,7 @@ class ClusterPage {
         model.addAttribute("dead", node.isRunning() ? List.of() : dead(name, frame));
         model.addAttribute("alarms", Alarms.of(List.of(node)));
         model.addAttribute("detail", new NodeDetail(node));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.NODE, "", name));
         return "node/page";
     }
 

@@ -1,7 +1,7 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.DefinitionRow;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.web.DefinitionRow;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;

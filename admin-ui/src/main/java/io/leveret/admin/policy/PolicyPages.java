@@ -1,6 +1,5 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.DefinitionRow;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
@@ -8,6 +7,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.DefinitionRow;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;

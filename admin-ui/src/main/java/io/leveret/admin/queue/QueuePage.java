@@ -1,7 +1,5 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.FormFaultException;
-import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BindingMutations;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
@@ -10,17 +8,21 @@ import io.leveret.admin.cluster.CommandAnswer;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.FormFaultException;
 import io.leveret.admin.web.FormMessage;
 import io.leveret.admin.web.FormPairs;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.Json;
 import io.leveret.admin.web.NoAccessException;
+import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.view.BindingView;
+import io.leveret.model.view.PastView;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueView;
 import java.time.Clock;
@@ -117,6 +119,7 @@ class QueuePage {
         model.addAttribute(
                 "bindings", queries.list(QueueMutations.path(in, name).plus("bindings"), BindingView.class));
         model.addAttribute("consumers", queue.consumerDetails() == null ? List.of() : queue.consumerDetails());
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.QUEUE, in, name));
         return "queue/page";
     }
 
@@ -163,8 +166,8 @@ class QueuePage {
 
     private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
-        BindingDeclaration declaration = new BindingDeclaration(
-                fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
+        BindingDeclaration declaration =
+                new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
         commands.apply(BindingMutations.bind(in, source, "q", name, declaration));
         flash.addFlashAttribute("done", "Bound to " + source + ".");
     }

@@ -1,24 +1,27 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.FormFaultException;
-import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.ColumnChoice;
+import io.leveret.admin.web.FormFaultException;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.PageQuery;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Pill;
 import io.leveret.admin.web.TableList;
+import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.web.Verdicts;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.NodeView;
+import io.leveret.model.view.QueueFigures;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -38,25 +42,37 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 @Page
 class QueuePages {
     private static final TableList.Columns<QueueRow> COLUMNS = new TableList.Columns<>(
-            Map.of(
-                    "name", byName(),
-                    "leader",
-                            Comparator.comparing((QueueRow row) ->
-                                            String.valueOf(row.queue().leader()))
-                                    .thenComparing(byName()),
-                    "safety",
-                            Comparator.comparing((QueueRow row) -> row.safety().verdict())
-                                    .thenComparing(byName()),
-                    "state",
-                            Comparator.comparing((QueueRow row) -> row.state().text())
-                                    .thenComparing(byName()),
-                    "ready", Comparator.comparing(QueueRow::sortReady).thenComparing(byName()),
-                    "unacked", Comparator.comparing(QueueRow::sortUnacked).thenComparing(byName()),
-                    "in", byRate(MessageStats.Counter.PUBLISH),
-                    "deliver", byRate(MessageStats.Counter.DELIVER_GET),
-                    "ack", byRate(MessageStats.Counter.ACK)),
+            Map.ofEntries(
+                    Map.entry("name", byName()),
+                    by("leader", row -> String.valueOf(row.queue().leader())),
+                    by("safety", row -> row.safety().verdict()),
+                    by("state", row -> row.state().text()),
+                    by("consumers", row -> row.sortFigure(QueueFigures::consumers)),
+                    by("ready", row -> row.sortFigure(QueueFigures::ready)),
+                    by("unacked", row -> row.sortFigure(QueueFigures::unacked)),
+                    by("total", row -> row.sortFigure(QueueFigures::messages)),
+                    by("bytes", row -> row.sortFigure(QueueFigures::bytes)),
+                    by("memory", row -> row.sortFigure(QueueFigures::memory)),
+                    by("in", row -> row.sortRate(MessageStats.Counter.PUBLISH)),
+                    by("deliver", row -> row.sortRate(MessageStats.Counter.DELIVER_GET)),
+                    by("ack", row -> row.sortRate(MessageStats.Counter.ACK))),
             "name",
             (row, text, parameters) -> text.test(row.name()) && passesQuick(row, parameters));
+
+    private static final List<ColumnChoice.Column> OFFERED = List.of(
+            ColumnChoice.usual("leader", "Leader"),
+            ColumnChoice.usual("mirrors", "Mirrors"),
+            ColumnChoice.usual("safety", "Safety"),
+            ColumnChoice.usual("state", "State"),
+            ColumnChoice.extra("consumers", "Consumers"),
+            ColumnChoice.usual("ready", "Ready"),
+            ColumnChoice.usual("unacked", "Unacked"),
+            ColumnChoice.usual("total", "Total"),
+            ColumnChoice.extra("bytes", "Size"),
+            ColumnChoice.extra("memory", "Memory"),
+            ColumnChoice.usual("in", "Incoming /s"),
+            ColumnChoice.usual("deliver", "Deliver /s"),
+            ColumnChoice.usual("ack", "Ack /s"));
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -88,6 +104,7 @@ class QueuePages {
                         .map(NodeView::name)
                         .toList());
         model.addAttribute("editor", QueueHints.EDITOR);
+        model.addAttribute("columns", ColumnChoice.of("queues", OFFERED, request));
         return "queue/list";
     }
 
@@ -107,10 +124,10 @@ class QueuePages {
         String node = form.value("node");
         try {
             QueueDeclaration declaration = new QueueDeclaration(
-                !"false".equals(fields.get("durable")),
-                "true".equals(fields.get("autoDelete")),
-                QueueHints.EDITOR.read(form),
-                node.isEmpty() ? null : node);
+                    !"false".equals(fields.get("durable")),
+                    "true".equals(fields.get("autoDelete")),
+                    QueueHints.EDITOR.read(form),
+                    node.isEmpty() ? null : node);
             boolean isNew = commands.apply(QueueMutations.declare(in, name, declaration))
                     .isCreated();
             flash.addFlashAttribute(
@@ -126,7 +143,7 @@ class QueuePages {
 
     private static List<Quick> quick(List<QueueRow> rows, HttpServletRequest request) {
         List<Quick> quick = new ArrayList<>();
-        String now = request.getQueryString() == null ? "" : request.getQueryString();
+        String now = PageQuery.text(PageQuery.of(request).without("sort dir page page_size"));
         quick.add(new Quick(Pill.of("", "All " + Words.number(rows.size())), "?", now.isEmpty()));
         for (QueueSafety.Verdict verdict : QueueSafety.Verdict.values()) {
             if (!verdict.isFine()) {
@@ -188,7 +205,8 @@ class QueuePages {
         return Comparator.comparing(QueueRow::name).thenComparing(QueueRow::vhost);
     }
 
-    private static Comparator<QueueRow> byRate(MessageStats.Counter counter) {
-        return Comparator.comparing((QueueRow row) -> row.sortRate(counter)).thenComparing(byName());
+    private static <V extends Comparable<V>> Map.Entry<String, Comparator<QueueRow>> by(
+            String column, Function<QueueRow, V> value) {
+        return Map.entry(column, Comparator.comparing(value).thenComparing(byName()));
     }
 }

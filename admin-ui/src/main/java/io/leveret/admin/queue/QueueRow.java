@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A queue in the list, and at the top of its own page. */
@@ -216,14 +217,10 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Words.bytes(figures == null ? null : figures.bytes());
     }
 
-    long sortReady() {
+    long sortFigure(Function<QueueFigures, @Nullable Number> figure) {
         QueueFigures figures = queue().figures();
-        return figures == null || figures.ready() == null ? -1 : figures.ready();
-    }
-
-    long sortUnacked() {
-        QueueFigures figures = queue().figures();
-        return figures == null || figures.unacked() == null ? -1 : figures.unacked();
+        Number value = figures == null ? null : figure.apply(figures);
+        return value == null ? -1 : value.longValue();
     }
 
     double sortRate(MessageStats.Counter counter) {

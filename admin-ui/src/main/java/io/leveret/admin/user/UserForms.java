@@ -1,27 +1,35 @@
 package io.leveret.admin.user;
 
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.leveret.model.view.PermissionView;
-import java.util.stream.Stream;
 import io.leveret.admin.security.Tag;
+import io.leveret.model.view.PermissionView;
 import io.leveret.model.view.TopicPermissionView;
 import io.leveret.model.view.UserView;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The values with which the forms of the page Users begin. They are those of a user when one is edited.
  *
  * @param name the edited user; empty for none
  */
 public record UserForms(String name, List<String> tags, PermissionView permission, TopicPermissionView topic) {
-    private static final List<String> KNOWN_TAGS = Stream.of(Tag.values()).map(Tag::word).toList();
+    private static final List<String> KNOWN_TAGS =
+            Stream.of(Tag.values()).map(Tag::word).toList();
 
     private static final String ALL = ".*";
 
     /** @param query {@code in} and {@code exchange} choose among the user's permissions; otherwise the first is taken */
-    static UserForms of(@Nullable UserView user, List<PermissionView> permissions, List<TopicPermissionView> topics, Map<String, String> query) {
+    static UserForms of(
+            @Nullable UserView user,
+            List<PermissionView> permissions,
+            List<TopicPermissionView> topics,
+            Map<String, String> query) {
         String name = user == null ? "" : user.name();
-        return new UserForms(name, user == null ? List.of() : user.tags(),
+        return new UserForms(
+                name,
+                user == null ? List.of() : user.tags(),
                 permissions.stream()
                         .filter(one -> one.user().equals(name) && fits(query.get("in"), one.vhost()))
                         .findFirst()

@@ -1,6 +1,5 @@
 package io.leveret.admin.user;
 
-import org.jspecify.annotations.Nullable;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
@@ -18,6 +17,7 @@ import io.leveret.model.view.UserView;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -123,7 +123,8 @@ class UserPages {
                 isKept && present != null ? present.hashingAlgorithm() : null,
                 all);
         commands.apply(UserMutations.save(name, declaration));
-        String saved = "User " + name + " is saved " + (all.isEmpty() ? "without tags." : "with the tags: " + String.join(", ", all) + ".");
+        String saved = "User " + name + " is saved "
+                + (all.isEmpty() ? "without tags." : "with the tags: " + String.join(", ", all) + ".");
         if (isKept) {
             return saved + " The password is unchanged.";
         }
@@ -134,7 +135,12 @@ class UserPages {
     private static List<String> tags(@Nullable UserView present, Map<String, String> fields, List<String> ticked) {
         List<String> kept = present == null || fields.containsKey("edited") ? List.of() : present.tags();
         List<String> typed = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
-        return Stream.of(kept, ticked, typed).flatMap(List::stream).map(String::strip).filter(tag -> !tag.isEmpty()).distinct().toList();
+        return Stream.of(kept, ticked, typed)
+                .flatMap(List::stream)
+                .map(String::strip)
+                .filter(tag -> !tag.isEmpty())
+                .distinct()
+                .toList();
     }
 
     private void permitTopic(String name, Map<String, String> fields) {

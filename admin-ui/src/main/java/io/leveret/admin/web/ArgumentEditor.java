@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 /**
  * The arguments in the form that adds a queue or an exchange: rows with the fields {@code key1}, {@code value1} and
  * {@code type1}, and buttons that add or remove a row. Pure.
@@ -40,9 +41,14 @@ public record ArgumentEditor(List<Group> groups) {
     public List<DefinitionRow> rows(TypedForm form) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= ROWS_MAX; i++) {
-            rows.add(DefinitionRow.of(form.value("key" + i).strip(), form.value("value" + i), DefinitionRow.Type.of(form.value("type" + i))));
+            rows.add(DefinitionRow.of(
+                    form.value("key" + i).strip(),
+                    form.value("value" + i),
+                    DefinitionRow.Type.of(form.value("type" + i))));
         }
-        while (rows.size() > 1 && rows.get(rows.size() - 1).isEmpty() && rows.get(rows.size() - 2).isEmpty()) {
+        while (rows.size() > 1
+                && rows.get(rows.size() - 1).isEmpty()
+                && rows.get(rows.size() - 2).isEmpty()) {
             rows.remove(rows.size() - 1);
         }
         return rows;
@@ -123,6 +129,9 @@ public record ArgumentEditor(List<Group> groups) {
     }
 
     private Optional<Hint> hint(String key) {
-        return groups.stream().flatMap(group -> group.hints().stream()).filter(hint -> hint.row().key().equals(key)).findFirst();
+        return groups.stream()
+                .flatMap(group -> group.hints().stream())
+                .filter(hint -> hint.row().key().equals(key))
+                .findFirst();
     }
 }

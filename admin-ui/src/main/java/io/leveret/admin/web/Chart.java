@@ -28,8 +28,11 @@ public record Chart(
     /** The labels of the time axis. */
     public record Times(String first, String middle, String last) {}
 
-    /** The values of a line, one for each instant. */
+    /** The values of a line, one for each instant; NaN where there is none. */
     public record Series(String name, List<Double> values, String unit) {}
+
+    /** A unit that begins so is written as a size. */
+    static final String BYTES = "B";
 
     private static final double LEFT = 50;
     private static final double RIGHT = 554;
@@ -51,7 +54,7 @@ public record Chart(
         double max = 0;
         for (Series one : series) {
             for (double value : one.values()) {
-                max = Math.max(max, value);
+                max = value > max ? value : max;
             }
         }
         double top = roundedUp(max);
@@ -89,9 +92,13 @@ public record Chart(
         long before = start;
         for (int i = 0; i < instants.size(); i++) {
             long at = instants.get(i).toEpochMilli();
-            if (at - before > usual * GAP && points.length() > 0) {
+            boolean isUnknown = series.values().get(i).isNaN();
+            if ((isUnknown || at - before > usual * GAP) && points.length() > 0) {
                 segments.add(points.toString());
                 points.setLength(0);
+            }
+            if (isUnknown) {
+                continue;
             }
             double x = LEFT + (RIGHT - LEFT) * (at - start) / Math.max(1, end - start);
             double y = BOTTOM - (BOTTOM - TOP) * series.values().get(i) / top;
@@ -103,8 +110,16 @@ public record Chart(
         }
         segments.add(points.toString());
         double last = series.values().get(series.values().size() - 1);
-        String now = series.unit().isEmpty() ? Words.number(last) : Words.rate(last) + series.unit();
-        return new Line(series.name(), css, segments, now);
+        return new Line(series.name(), css, segments, written(last, series.unit()));
+    }
+
+    private static String written(double value, String unit) {
+        if (Double.isNaN(value)) {
+            return Words.UNKNOWN;
+        } else if (unit.startsWith(BYTES)) {
+            return Words.bytes(value) + unit.substring(BYTES.length());
+        }
+        return unit.isEmpty() ? Words.number(value) : Words.rate(value) + unit;
     }
 
     private static Times times(List<Instant> instants) {
@@ -133,7 +148,9 @@ public record Chart(
     }
 
     private static String shortNumber(double value) {
-        if (value >= 1_000_000) {
+        if (value >= 1_000_000_000) {
+            return trimmed(value / 1_000_000_000) + " G";
+        } else if (value >= 1_000_000) {
             return trimmed(value / 1_000_000) + " M";
         }
         return value >= 1000 ? trimmed(value / 1000) + " k" : trimmed(value);

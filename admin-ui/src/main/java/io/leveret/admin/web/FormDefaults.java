@@ -1,8 +1,9 @@
 package io.leveret.admin.web;
 
-import org.springframework.web.bind.annotation.ControllerAdvice;
 import java.util.List;
+import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
+
 /** Gives every page what the fragments of forms need. */
 @ControllerAdvice(annotations = Page.class)
 class FormDefaults {

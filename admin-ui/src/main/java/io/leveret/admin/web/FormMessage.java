@@ -1,10 +1,11 @@
 package io.leveret.admin.web;
 
+import io.leveret.model.ShortString;
+import io.leveret.model.control.PublishRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.leveret.model.control.PublishRequest;
-import io.leveret.model.ShortString;
+
 /** Reads the message of the form “Publish message”. Pure. */
 public final class FormMessage {
     static final List<Property> PROPERTIES = List.of(
@@ -56,7 +57,8 @@ public final class FormMessage {
 
     private static Object value(Property property, String text) {
         if (!ShortString.fits(text)) {
-            throw new FormFaultException(property.name(), property.label() + " may have " + ShortString.BYTES_MAX + " bytes at most.");
+            throw new FormFaultException(
+                    property.name(), property.label() + " may have " + ShortString.BYTES_MAX + " bytes at most.");
         }
         return switch (property.name()) {
             case "priority" -> number(property, text, PRIORITY_MAX);
@@ -69,7 +71,9 @@ public final class FormMessage {
 
     private static long number(Property property, String text, long max) {
         if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
-            throw new FormFaultException(property.name(), property.label() + " is a whole number from 0 to " + Words.number(max) + ", not “" + text + "”.");
+            throw new FormFaultException(
+                    property.name(),
+                    property.label() + " is a whole number from 0 to " + Words.number(max) + ", not “" + text + "”.");
         }
         return Long.parseLong(text);
     }

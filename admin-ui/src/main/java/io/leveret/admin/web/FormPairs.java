@@ -1,15 +1,17 @@
 package io.leveret.admin.web;
 
 import io.leveret.model.json.LenientJson;
+import io.leveret.model.json.NotJsonException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
-import io.leveret.model.json.NotJsonException;
 import java.util.regex.Pattern;
+
 /** Reads arguments and headers from a form field: {@code key = value, key = "a, b"}, or a JSON object. Pure. */
 public final class FormPairs {
     /** A key, and a value with or without quotes. No part gives characters back, so the time is linear. */
-    private static final Pattern PAIR = Pattern.compile("\\s*+([^=,\"]++)=\\s*+(?:\"([^\"]*+)\"\\s*+|([^,\"]*+))(?:,|$)");
+    private static final Pattern PAIR =
+            Pattern.compile("\\s*+([^=,\"]++)=\\s*+(?:\"([^\"]*+)\"\\s*+|([^,\"]*+))(?:,|$)");
 
     private static final int QUOTED_MAX = 60;
 
@@ -29,12 +31,15 @@ public final class FormPairs {
         Matcher pair = PAIR.matcher(text);
         for (int at = 0; at < text.length(); at = pair.end()) {
             if (!pair.region(at, text.length()).lookingAt()) {
-                throw new FormFaultException(field, "The " + field + " cannot be read from " + quoted(text.substring(at))
-                        + " on. Write key = value, and put a value with a comma in double quotes.");
+                throw new FormFaultException(
+                        field,
+                        "The " + field + " cannot be read from " + quoted(text.substring(at))
+                                + " on. Write key = value, and put a value with a comma in double quotes.");
             }
             Object value = pair.group(2) == null ? value(pair.group(3).strip()) : pair.group(2);
             if (pairs.put(pair.group(1).strip(), value) != null) {
-                throw new FormFaultException(field, "The " + field + " have " + quoted(pair.group(1)) + " twice. Remove one.");
+                throw new FormFaultException(
+                        field, "The " + field + " have " + quoted(pair.group(1)) + " twice. Remove one.");
             }
         }
         return pairs;

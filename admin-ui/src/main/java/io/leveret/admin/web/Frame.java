@@ -3,6 +3,7 @@ package io.leveret.admin.web;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ public final class Frame {
     private final SignedInUser user;
     private final String chosenVhost;
     private final int every;
-    private final String asOf;
+    private final Instant now;
+    private final PageQuery query;
     private final Supplier<Bar> reading;
     private @Nullable Bar bar;
 
@@ -22,11 +24,12 @@ public final class Frame {
      * @param chosenVhost empty for all
      * @param every seconds between refreshes; 0 turns refreshing off
      */
-    Frame(SignedInUser user, String chosenVhost, int every, String asOf, Supplier<Bar> reading) {
+    Frame(SignedInUser user, String chosenVhost, int every, Instant now, PageQuery query, Supplier<Bar> reading) {
         this.user = user;
         this.chosenVhost = chosenVhost;
         this.every = every;
-        this.asOf = asOf;
+        this.now = now;
+        this.query = query;
         this.reading = reading;
     }
 
@@ -99,7 +102,15 @@ public final class Frame {
     }
 
     public String asOf() {
-        return asOf;
+        return Words.time(now);
+    }
+
+    Instant now() {
+        return now;
+    }
+
+    public PageQuery query() {
+        return query;
     }
 
     public List<Integer> intervals() {

@@ -27,7 +27,9 @@ class Frames implements ClusterCache {
     /** Each part of a page refreshes itself, and must not cause a request to the nodes every time. */
     private static final long HEALTH_MILLIS = 4000;
 
-    private static final String VHOST = "vhost";
+    /** Not "vhost", which names the virtual host of an object in some addresses. */
+    private static final String VHOST = "shown";
+
     private static final String EVERY = "every";
 
     private final BrokerQueries queries;
@@ -57,7 +59,8 @@ class Frames implements ClusterCache {
                 user,
                 remembered(request, VHOST, ""),
                 every.matches("[0-9]{1,4}") ? Integer.parseInt(every) : 5,
-                Words.time(clock.instant()),
+                clock.instant(),
+                PageQuery.of(request),
                 () -> bar(user));
         if (!request.getMethod().equals("POST")) {
             // Asks now, because an error page can no longer be shown once the template is being rendered.

@@ -44,13 +44,7 @@ public record TableList<T>(
 
     /** The requested page. The parameters of a POST belong to its form and are ignored. */
     public static <T> TableList<T> of(List<T> all, Columns<T> columns, HttpServletRequest request) {
-        Map<String, String> parameters = new LinkedHashMap<>();
-        Map<String, String[]> given = request.getMethod().equals("GET") ? request.getParameterMap() : Map.of();
-        given.forEach((name, values) -> {
-            if (!name.equals("frame") && !name.equals("vhost") && !name.equals("every") && values.length > 0) {
-                parameters.put(name, values[0]);
-            }
-        });
+        Map<String, String> parameters = PageQuery.of(request).parameters();
         String error = "";
         List<T> matching;
         try {
@@ -127,6 +121,12 @@ public record TableList<T>(
         return link(Map.of("sort", column, "dir", isPresent && !isDescending() ? "desc" : "asc", "page", "1"));
     }
 
+    /** Like {@link #sortLink}, for numbers: the first click brings the largest to the top. */
+    public String largestFirstLink(String column) {
+        boolean isPresent = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isPresent && isDescending() ? "asc" : "desc", "page", "1"));
+    }
+
     /** The value of {@code aria-sort} for a column's heading; null when the list is not sorted by it. */
     public @Nullable String ariaSort(String column) {
         if (!column.equals(sortColumn())) {
@@ -150,10 +150,7 @@ public record TableList<T>(
     private String link(Map<String, String> changed) {
         Map<String, String> all = new LinkedHashMap<>(parameters);
         all.putAll(changed);
-        return all.entrySet().stream()
-                .filter(entry -> !entry.getValue().isEmpty())
-                .map(entry -> Paths.encoded(entry.getKey()) + "=" + Paths.encoded(entry.getValue()))
-                .collect(Collectors.joining("&", "?", ""));
+        return "?" + PageQuery.text(all);
     }
 
     private static Predicate<String> textFilter(String wanted, boolean isRegex) {

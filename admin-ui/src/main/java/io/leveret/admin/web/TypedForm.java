@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
 /**
  * What a user has typed into a form, for the page after the redirect. Templates know it as {@code typed}.
  *

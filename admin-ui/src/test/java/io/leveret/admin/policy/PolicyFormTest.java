@@ -1,8 +1,8 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.DefinitionRow;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.web.DefinitionRow;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,9 @@ import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The connections, channels and consumers of all nodes. */
 final class ConnectionResource {
@@ -113,9 +115,13 @@ final class ConnectionResource {
         if (!withConsumers) {
             return list;
         }
-        List<ConsumerView> consumers =
-                Consumers.of(reports, new QueueViews(resources.scope().store().cluster(), List.of()));
-        return list.stream().map(channel -> withConsumers(channel, consumers)).toList();
+        Map<String, List<ConsumerView>> consumers =
+                Consumers.of(reports, new QueueViews(resources.scope().store().cluster(), List.of())).stream()
+                        .collect(Collectors.groupingBy(
+                                consumer -> consumer.channel().name()));
+        return list.stream()
+                .map(channel -> withConsumers(channel, consumers.getOrDefault(channel.name(), List.of())))
+                .toList();
     }
 
     private static ChannelView withConsumers(ChannelView channel, List<ConsumerView> consumers) {
@@ -140,9 +146,7 @@ final class ConnectionResource {
                 channel.idleSince(),
                 channel.pendingRaftCommands(),
                 channel.messageStats(),
-                consumers.stream()
-                        .filter(consumer -> consumer.channel().name().equals(channel.name()))
-                        .toList(),
+                consumers,
                 channel.publishes());
     }
 

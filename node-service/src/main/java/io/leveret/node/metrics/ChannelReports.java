@@ -64,6 +64,8 @@ final class ChannelReports {
         ChannelStatistics.Counters counters = channel.counters();
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         String id = channel.name();
+        rates.note(id, Past.UNACKED, channel.unacked());
+        rates.note(id, "messages_unconfirmed", channel.unconfirmed());
         if (counters.published() > 0) {
             rates.count(counts, id, Counter.PUBLISH, counters.published());
             rates.count(counts, id, Counter.CONFIRM, counters.confirmed());

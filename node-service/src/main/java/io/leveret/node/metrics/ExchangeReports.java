@@ -34,6 +34,7 @@ final class ExchangeReports {
                         PublishCounts::plus);
             }
         }
+        rates.note(Past.EXCHANGES, Past.EXCHANGES, sums.size());
         return sums.entrySet().stream()
                 .map(entry -> report(entry.getKey(), entry.getValue()))
                 .toList();
@@ -41,9 +42,13 @@ final class ExchangeReports {
 
     private ExchangeReport report(ExchangeName exchange, PublishCounts published) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        String id = "exchange " + exchange;
+        String id = id(exchange);
         rates.count(counts, id, Counter.PUBLISH_IN, published.publishIn());
         rates.count(counts, id, Counter.PUBLISH_OUT, published.publishOut());
         return new ExchangeReport(exchange.vhost().value(), exchange.value(), new MessageStats(counts));
+    }
+
+    static String id(ExchangeName exchange) {
+        return "exchange " + exchange;
     }
 }

@@ -1,7 +1,9 @@
 package io.leveret.node.metrics;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.view.NamedFeature;
+import io.leveret.model.view.PastView;
 import io.leveret.model.view.Window;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.queue.QueueStatistics;
@@ -80,6 +82,20 @@ public final class LocalFigures {
     /** The last reading of all queues. */
     public RecentQueues recentQueues() {
         return recentQueues;
+    }
+
+    /**
+     * The earlier values of one object.
+     *
+     * @param vhost counts only for a queue and an exchange
+     */
+    public Past past(PastView.Kind kind, String vhost, String name, Window window) {
+        String object = switch (kind) {
+            case QUEUE -> QueueReports.id(QueueName.of(vhost, name));
+            case EXCHANGE -> ExchangeReports.id(ExchangeName.of(vhost, name));
+            case CONNECTION, CHANNEL, NODE -> name;
+        };
+        return rates.past(kind, object, window);
     }
 
     /** The counts of created and deleted queues. */

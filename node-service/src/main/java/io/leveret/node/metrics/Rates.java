@@ -3,6 +3,7 @@ package io.leveret.node.metrics;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.MessageStats.Count;
 import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.model.view.PastView;
 import io.leveret.model.view.Rate;
 import io.leveret.model.view.Samples;
 import io.leveret.model.view.Window;
@@ -63,6 +64,16 @@ final class Rates {
         return new Rate(reading.perSecond(), samples(figures, reading::valueAgo));
     }
 
+    /** Records a figure that can fall, and that only charts show. */
+    void note(String object, String figure, long value) {
+        readings.read(object, figure, value, false);
+    }
+
+    /** The earlier values of one object. */
+    Past past(PastView.Kind kind, String object, Window window) {
+        return new Past(readings, kind, object, window);
+    }
+
     /** The average of the last readings of a figure between 0 and 1. */
     double average(String object, String figure, long value) {
         return readings.average(object, figure, value);
@@ -70,7 +81,11 @@ final class Rates {
 
     /** Records a counter of messages and adds it to the counters of its object. */
     void count(Map<Counter, Count> counts, String object, Counter counter, long total) {
-        counts.put(counter, new Count(total, counter(Window.Figures.MESSAGE_RATES, object, counter.word(), total)));
+        // Most counters of most objects stay at 0, and would take a third of the room for figures.
+        Rate rate = total == 0 && readings.last(object, counter.word()) == null
+                ? new Rate(0, samples(Window.Figures.MESSAGE_RATES, ago -> 0))
+                : counter(Window.Figures.MESSAGE_RATES, object, counter.word(), total);
+        counts.put(counter, new Count(total, rate));
     }
 
     /** Records counters of a node by name. */

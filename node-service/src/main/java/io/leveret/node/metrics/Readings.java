@@ -4,6 +4,7 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,10 @@ final class Readings {
     private static final long SWEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** Takes about 60 MB. */
     private static final int FIGURES_MAX = 500_000;
-    /** Takes about 24 MB. */
-    private static final int CHANGES_MAX = 2_000_000;
+    /** Takes about 24 MB, with those that are watched. */
+    private static final int CHANGES_MAX = 1_400_000;
+    /** The further room for series that somebody watches in a chart. */
+    private static final int WATCHED_CHANGES_MAX = 100_000;
 
     private final NodeClock clock;
     private final int figuresMax;
@@ -32,6 +35,8 @@ final class Readings {
     private final AtomicLong room = new AtomicLong();
     /** When figures without readers were last removed. Each removal visits all figures. */
     private final AtomicLong lastSweep;
+    /** The last time when a figure found no room, in {@link #millis}; -1 for never. */
+    private volatile long lastFull = -1;
 
     Readings(NodeClock clock) {
         this(clock, FIGURES_MAX);
@@ -50,6 +55,7 @@ final class Readings {
 
     /** One reading of a figure, with those before it. */
     final class Reading {
+        private final long firstNanos;
         private final long atNanos;
         private final long value;
         private final double perSecond;
@@ -57,6 +63,11 @@ final class Readings {
         private final @Nullable Series series;
 
         private Reading(long atNanos, long value, double perSecond, @Nullable Series series) {
+            this(atNanos, atNanos, value, perSecond, series);
+        }
+
+        private Reading(long firstNanos, long atNanos, long value, double perSecond, @Nullable Series series) {
+            this.firstNanos = firstNanos;
             this.atNanos = atNanos;
             this.value = value;
             this.perSecond = perSecond;
@@ -69,12 +80,24 @@ final class Readings {
 
         /** The value that the figure had this long ago. */
         long valueAgo(long nanos) {
+            return past(known -> known.at(millis(clock.nanoTime() - nanos)));
+        }
+
+        long firstMillis() {
+            return millis(firstNanos);
+        }
+
+        long lastMillis() {
+            return millis(atNanos);
+        }
+
+        /** Reads the earlier values while nobody adds one. */
+        <T> T past(Function<Series, T> reader) {
             if (series == null) {
-                return value;
+                return reader.apply(new Series(value));
             }
-            int second = second(clock.nanoTime() - nanos);
             synchronized (series) {
-                return series.at(second);
+                return reader.apply(series);
             }
         }
 
@@ -86,23 +109,51 @@ final class Readings {
             double seconds = passed / (double) TimeUnit.SECONDS.toNanos(1);
             long growth = isCounter ? Math.max(0, newValue - value) : newValue - value;
             return new Reading(
-                    now, newValue, Math.round(growth / seconds * 10) / 10.0, changed(series, value, now, newValue));
+                    firstNanos,
+                    now,
+                    newValue,
+                    Math.round(growth / seconds * 10) / 10.0,
+                    changed(series, value, atNanos, now, newValue));
         }
     }
 
-    private int second(long nanos) {
-        return (int) TimeUnit.NANOSECONDS.toSeconds(nanos - begin);
+    private long millis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos - begin);
+    }
+
+    long nowMillis() {
+        return millis(clock.nanoTime());
+    }
+
+    /** The last reading of a figure; null when none is kept. */
+    @Nullable
+    Reading last(String object, String figure) {
+        return readings.get(new Key(object, figure));
+    }
+
+    /** Whether every figure that was read since this time has found room. */
+    boolean isCompleteSince(long millis) {
+        return lastFull < millis;
+    }
+
+    /** When memory is short, series that nobody watches give way to the others. */
+    private Series.Room roomFor(boolean isWatched) {
+        long beyond = room.get() - CHANGES_MAX;
+        if (beyond < (isWatched ? WATCHED_CHANGES_MAX : 0)) {
+            return Series.Room.GROW;
+        }
+        return !isWatched && beyond > WATCHED_CHANGES_MAX / 2 ? Series.Room.SHRINK : Series.Room.KEEP;
     }
 
     /** The series with this value at its end. */
-    private @Nullable Series changed(@Nullable Series known, long before, long now, long value) {
+    private @Nullable Series changed(@Nullable Series known, long before, long lastRead, long now, long value) {
         if (known == null && value == before) {
             return null;
         }
         Series series = known == null ? new Series(before) : known;
         synchronized (series) {
             int roomBefore = series.room();
-            series.add(second(now), value, room.get() < CHANGES_MAX);
+            series.add(millis(lastRead), millis(now), value, roomFor(series.isWatched(millis(now))));
             room.addAndGet(series.room() - roomBefore);
         }
         return series;
@@ -115,7 +166,7 @@ final class Readings {
                 object,
                 figure,
                 () -> new Reading(now, value, 0.0, null),
-                first -> isCounter ? new Reading(now, value, 0.0, changed(null, 0, now, value)) : first,
+                first -> isCounter ? new Reading(now, value, 0.0, changed(null, 0, now, now, value)) : first,
                 last -> last.next(now, value, isCounter));
     }
 
@@ -145,6 +196,7 @@ final class Readings {
         if (readings.mappingCount() >= figuresMax && !readings.containsKey(key)) {
             sweep(INTERVAL_NANOS);
             if (readings.mappingCount() >= figuresMax) {
+                lastFull = nowMillis();
                 return first.get();
             }
         }

@@ -3,22 +3,36 @@ package io.leveret.node.metrics;
 import java.util.Arrays;
 
 /**
- * The values that a figure had. Only changes take room, so an idle object has none. The last ten minutes are exact; of
- * the time before, one change a minute is kept, for an hour. Not thread-safe.
+ * The values that a figure had. Only changes take room, so an idle object has none. The last ten minutes are right to
+ * ten seconds, and the last hour to a minute. Times are milliseconds from any origin. Not thread-safe.
  */
 final class Series {
     /** Room for ten minutes with a change every five seconds, and for 50 older minutes. */
     static final int CHANGES_MAX = 192;
 
-    private static final int EXACT_SECONDS = 600;
-    private static final int KEPT_SECONDS = 3_600;
-    private static final int COARSE_SECONDS = 60;
+    private static final long RECENT_MILLIS = 600_000;
+    private static final long KEPT_MILLIS = 3_600_000;
+    private static final long FINE_MILLIS = 10_000;
+    private static final long COARSE_MILLIS = 60_000;
     private static final int FIRST_ROOM = 4;
+    private static final long[] NONE = {};
 
     private long before;
-    private int[] seconds = new int[0];
-    private long[] values = new long[0];
+    private long forgottenUntil;
+    private long watchedUntil;
+    private long[] times = NONE;
+    private long[] values = NONE;
     private int size;
+
+    /** What a series does with its memory when it is full. */
+    enum Room {
+        /** Takes more, up to {@link #CHANGES_MAX}. */
+        GROW,
+        /** Forgets its oldest changes. */
+        KEEP,
+        /** Forgets more, and gives half of it back. */
+        SHRINK
+    }
 
     /** @param before the value until the first change */
     Series(long before) {
@@ -27,67 +41,113 @@ final class Series {
 
     /** The number of changes for which memory is taken. */
     int room() {
-        return seconds.length;
+        return times.length;
+    }
+
+    /** Values before this time are not known any more. */
+    long forgottenUntil() {
+        return forgottenUntil;
+    }
+
+    /** Notes that somebody looks at a chart of the series. */
+    void watch(long now) {
+        watchedUntil = now + RECENT_MILLIS;
+    }
+
+    boolean isWatched(long now) {
+        return now < watchedUntil;
     }
 
     /**
      * Adds a value, if it differs from the last one.
      *
-     * @param second a time that does not fall, from any origin
-     * @param mayGrow whether the series may take more memory; if not, it forgets its oldest changes
+     * @param lastRead when the figure still had the last value
      */
-    void add(int second, long value, boolean mayGrow) {
-        if (value == (size == 0 ? before : values[size - 1])) {
+    void add(long lastRead, long now, long value, Room room) {
+        long last = size == 0 ? before : values[size - 1];
+        if (value == last) {
             return;
         }
-        if (size == seconds.length) {
-            makeRoom(second, mayGrow);
+        if (lastRead < now && (size == 0 || times[size - 1] < lastRead)) {
+            // Marks the end of a quiet time, so that a burst is not spread over it.
+            append(lastRead, last, room);
         }
-        if (seconds.length > 0) {
-            seconds[size] = second;
+        append(now, value, room);
+    }
+
+    private void append(long time, long value, Room room) {
+        if (size == times.length) {
+            makeRoom(time, room);
+        }
+        if (times.length == 0) {
+            before = value;
+            forgottenUntil = time;
+        } else {
+            times[size] = time;
             values[size++] = value;
         }
     }
 
-    private void makeRoom(int now, boolean mayGrow) {
-        if (mayGrow && seconds.length < CHANGES_MAX) {
-            int room = Math.min(CHANGES_MAX, Math.max(FIRST_ROOM, 2 * seconds.length));
-            seconds = Arrays.copyOf(seconds, room);
-            values = Arrays.copyOf(values, room);
-            return;
+    private void makeRoom(long now, Room room) {
+        thin(now);
+        if (room == Room.SHRINK && times.length > FIRST_ROOM) {
+            int half = Math.max(FIRST_ROOM, times.length / 2);
+            forget(size - half + 1);
+            resize(half);
+        } else if (size == times.length && room == Room.GROW && size < CHANGES_MAX) {
+            resize(Math.min(CHANGES_MAX, Math.max(FIRST_ROOM, 2 * size)));
+        } else if (size == times.length) {
+            forget(size / FIRST_ROOM);
         }
+    }
+
+    /** Drops changes that are too old, and those whose neighbours are close enough to each other. */
+    private void thin(long now) {
+        forget(index(now - KEPT_MILLIS));
         int kept = 0;
         for (int i = 0; i < size; i++) {
-            boolean isLastOfItsMinute = i == size - 1 || seconds[i + 1] / COARSE_SECONDS != seconds[i] / COARSE_SECONDS;
-            int age = now - seconds[i];
-            if (age <= EXACT_SECONDS || (age <= KEPT_SECONDS && isLastOfItsMinute)) {
-                keep(kept++, i);
-            } else if (kept == 0) {
-                before = values[i];
+            long gap = now - times[i] > RECENT_MILLIS ? COARSE_MILLIS : FINE_MILLIS;
+            if (i == 0 || i == size - 1 || times[i + 1] - times[kept - 1] >= gap) {
+                times[kept] = times[i];
+                values[kept++] = values[i];
             }
         }
         size = kept;
-        if (size == seconds.length && size > 0) {
-            int half = size - size / 2;
-            before = values[half - 1];
-            for (int i = half; i < size; i++) {
-                keep(i - half, i);
-            }
-            size -= half;
+    }
+
+    private void forget(int oldest) {
+        if (oldest > 0) {
+            before = values[oldest - 1];
+            forgottenUntil = times[oldest];
+            size -= oldest;
+            System.arraycopy(times, oldest, times, 0, size);
+            System.arraycopy(values, oldest, values, 0, size);
         }
     }
 
-    private void keep(int to, int from) {
-        seconds[to] = seconds[from];
-        values[to] = values[from];
+    private void resize(int room) {
+        times = Arrays.copyOf(times, room);
+        values = Arrays.copyOf(values, room);
     }
 
-    /** The value at this second. What is older than the memory counts as the oldest value known. */
-    long at(int second) {
-        int i = size - 1;
-        while (i >= 0 && seconds[i] > second) {
-            i--;
-        }
+    /** The value that was last read at this time. What is older than the memory counts as the oldest value known. */
+    long at(long time) {
+        int i = index(time);
         return i < 0 ? before : values[i];
+    }
+
+    /** The value on a straight line between two readings. With {@link #at}, a steady rate would seem to jump. */
+    double interpolated(long time) {
+        int i = index(time);
+        if (i < 0 || i == size - 1) {
+            return (double) at(time);
+        }
+        return values[i] + (double) (values[i + 1] - values[i]) * (time - times[i]) / (times[i + 1] - times[i]);
+    }
+
+    /** The last change up to this time; -1 when there is none. */
+    private int index(long time) {
+        int found = Arrays.binarySearch(times, 0, size, time);
+        return found >= 0 ? found : -found - 2;
     }
 }

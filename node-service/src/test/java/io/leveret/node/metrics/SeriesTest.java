@@ -2,43 +2,52 @@ package io.leveret.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.metrics.Series.Room;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SeriesTest {
     private final Series series = new Series(0);
 
-    @Test
-    void tenMinutesAreExactAndAnHourIsKeptByTheMinute() {
-        for (int second = 0; second <= 7_200; second += 5) {
-            series.add(second, second + 1, true);
+    /** Each value is its own time. */
+    private void count(long from, long to, long every, Room room) {
+        for (long time = from + every; time <= to; time += every) {
+            series.add(time - every, time, time, room);
         }
-        for (int second = 6_600; second <= 7_200; second += 5) {
-            assertThat(series.at(second + 3)).isEqualTo(second + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000", "3400", "5000", "5050"})
+    void anHourIsKeptHoweverOftenTheFigureIsRead(long every) {
+        count(0, 7_200_000, every, Room.GROW);
+        for (long time = 3_600_000; time <= 7_200_000; time += 1_000) {
+            assertThat(series.at(time)).isBetween(time - (time > 6_610_000 ? 10_000 : 60_000), time);
         }
-        for (int minute = 7_200 - 3_000; minute < 6_600; minute += 60) {
-            assertThat(series.at(minute)).isBetween(minute - 60L, minute + 1L);
-        }
-        assertThat(series.at(60)).as("the oldest value known").isBetween(3_000L, 4_200L);
-        assertThat(series.room()).isEqualTo(Series.CHANGES_MAX);
+        assertThat(series.room()).isLessThanOrEqualTo(Series.CHANGES_MAX);
     }
 
     @Test
     void whatDoesNotChangeTakesNoRoom() {
-        series.add(0, 0, true);
-        series.add(3_000, 0, true);
+        series.add(0, 3_000, 0, Room.GROW);
         assertThat(series.room()).isZero();
         assertThat(series.at(2_000)).isZero();
     }
 
     @Test
-    void aSeriesThatMayNotGrowForgetsItsOldestChanges() {
-        for (int second = 0; second < 4; second++) {
-            series.add(second, 10 + second, true);
-        }
-        series.add(4, 14, false);
+    void aSeriesThatGivesMemoryBackKnowsWhatItHasForgotten() {
+        count(0, 300_000, 5_000, Room.GROW);
+        count(300_000, 400_000, 5_000, Room.SHRINK);
         assertThat(series.room()).isEqualTo(4);
-        assertThat(series.at(4)).isEqualTo(14);
-        assertThat(series.at(3)).isEqualTo(13);
-        assertThat(series.at(0)).as("the oldest value known").isEqualTo(11);
+        assertThat(series.forgottenUntil()).isEqualTo(385_000);
+        assertThat(series.at(390_000)).isEqualTo(390_000);
+        assertThat(series.at(0)).as("the oldest value known").isEqualTo(380_000);
+    }
+
+    @Test
+    void aSeriesWithoutRoomHasTheLastValue() {
+        count(0, 20_000, 5_000, Room.KEEP);
+        assertThat(series.room()).isZero();
+        assertThat(series.at(20_000)).isEqualTo(20_000);
     }
 }

@@ -1,0 +1,22 @@
+package io.leveret.admin.connection;
+
+import io.leveret.admin.web.Words;
+import io.leveret.model.view.ChannelView;
+import io.leveret.model.view.MessageStats;
+
+/** A channel in the list. */
+public record ChannelRow(ChannelView channel) {
+    public String name() {
+        return channel.name();
+    }
+
+    /** Messages per second, as a cell shows them. */
+    public String rate(MessageStats.Counter counter) {
+        return Words.rate(perSecond(counter));
+    }
+
+    double perSecond(MessageStats.Counter counter) {
+        MessageStats stats = channel.messageStats();
+        return stats == null ? 0 : stats.perSecond(counter);
+    }
+}

@@ -1,0 +1,54 @@
+package io.leveret.model.view;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last minutes of one object, for charts.
+ *
+ * @param figures a value for each step, the oldest first; null where the figure is not known. The last step ends now.
+ */
+public record PastView(Map<String, List<@Nullable Double>> figures) {
+    /** The objects whose past the nodes keep. */
+    public enum Kind {
+        QUEUE,
+        EXCHANGE,
+        CONNECTION,
+        CHANNEL,
+        NODE;
+
+        /** As written in a path. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * Joins the answers of two nodes to one question. Each node counts its own publishes to an exchange, so these add
+     * up. Other objects are on one node at a time, but two nodes know the step in which a queue has moved.
+     */
+    public PastView with(PastView other, Kind kind) {
+        Map<String, List<@Nullable Double>> joined = new LinkedHashMap<>(figures);
+        other.figures.forEach((name, values) -> joined.merge(name, values, (a, b) -> joined(a, b, kind)));
+        return new PastView(joined);
+    }
+
+    private static List<@Nullable Double> joined(
+            List<@Nullable Double> these, List<@Nullable Double> those, Kind kind) {
+        List<@Nullable Double> values = new ArrayList<>();
+        for (int i = 0; i < these.size(); i++) {
+            Double a = these.get(i);
+            Double b = those.get(i);
+            if (a == null || b == null) {
+                values.add(a == null ? b : a);
+            } else {
+                values.add(kind == Kind.EXCHANGE ? a + b : Math.max(a, b));
+            }
+        }
+        return values;
+    }
+}
