@@ -125,7 +125,8 @@ public final class FakeNode implements AutoCloseable {
             send(exchange, refused(401, ControlSignature.REFUSED, "the signature is wrong"));
             return;
         }
-        Behaviour behaviour = behaviour(request.method() + " " + request.target());
+        Behaviour behaviour =
+                behaviour(request.method() + " " + request.target().replace("?recent=true", ""));
         try {
             send(
                     exchange,

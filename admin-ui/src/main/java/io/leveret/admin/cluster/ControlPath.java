@@ -33,6 +33,11 @@ public record ControlPath(List<String> segments, String query) {
         return with("disable_stats", "true");
     }
 
+    /** The same path, for which a node with many queues may use its last reading of them. */
+    public ControlPath recent() {
+        return with("recent", "true");
+    }
+
     /** The request target: path and query as in the request line. */
     public String target() {
         StringBuilder target = new StringBuilder("/control");

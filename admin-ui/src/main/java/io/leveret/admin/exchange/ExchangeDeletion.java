@@ -3,11 +3,13 @@ package io.leveret.admin.exchange;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Words;
+import io.leveret.model.control.BindingPage;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import java.util.List;
@@ -41,11 +43,11 @@ class ExchangeDeletion {
     String ask(@RequestParam String in, @RequestParam String name, @ModelAttribute("frame") Frame frame, Model model) {
         NoAccessException.unlessVisible(frame.user(), in);
         ExchangeView exchange = queries.get(ExchangeMutations.path(in, name), ExchangeView.class);
-        List<BindingView> bindings = bindings(in, name);
+        Bindings bindings = bindings(in, name);
         List<ExchangeView.Incoming> publishers = exchange.incoming();
         model.addAttribute("one", exchange);
         model.addAttribute("back", Paths.exchange(in, name));
-        model.addAttribute("bindings", bindings.stream().limit(BINDINGS_SHOWN).toList());
+        model.addAttribute("bindings", bindings.first());
         model.addAttribute("count", bindings.size());
         model.addAttribute("lost", Words.count(bindings.size(), "binding"));
         model.addAttribute("publishers", Words.count(publishers == null ? 0 : publishers.size(), "open channel"));
@@ -78,12 +80,20 @@ class ExchangeDeletion {
         return "redirect:/exchanges";
     }
 
-    /** The bindings from and to an exchange. One that leads back to the exchange is in both lists. */
-    private List<BindingView> bindings(String vhost, String name) {
-        return Stream.of("source", "destination")
-                .map(end -> ExchangeMutations.path(vhost, name).plus("bindings", end))
-                .flatMap(path -> queries.list(path, BindingView.class).stream())
-                .distinct()
+    /** The number of bindings from and to an exchange, and those that the page shows. */
+    private record Bindings(int size, List<BindingView> first) {}
+
+    private Bindings bindings(String vhost, String name) {
+        ControlPath path = ExchangeMutations.path(vhost, name);
+        BindingPage from = OutgoingBindings.page(queries, path, "", 1);
+        // One that leads back to the exchange is in both lists.
+        List<BindingView> to = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
+                .filter(binding -> !binding.source().equals(name))
                 .toList();
+        return new Bindings(
+                from.total() + to.size(),
+                Stream.concat(from.bindings().stream(), to.stream())
+                        .limit(BINDINGS_SHOWN)
+                        .toList());
     }
 }

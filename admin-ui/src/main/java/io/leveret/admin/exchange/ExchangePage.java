@@ -14,10 +14,13 @@ import io.leveret.admin.web.Json;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.PageQuery;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.TableList;
 import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.BindingDeclaration;
+import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.PublishRequest;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
@@ -99,11 +102,7 @@ class ExchangePage {
                 incoming == null
                         ? List.of()
                         : incoming.stream().map(PublisherRow::new).toList());
-        model.addAttribute(
-                "from",
-                queries.list(path.plus("bindings", "source"), BindingView.class).stream()
-                        .map(BindingRow::to)
-                        .toList());
+        model.addAttribute("from", outgoing(path, frame.query()));
         model.addAttribute(
                 "to",
                 queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
@@ -111,6 +110,18 @@ class ExchangePage {
                         .toList());
         model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.EXCHANGE, in, exchange.name()));
         return "exchange/page";
+    }
+
+    private TableList<BindingRow> outgoing(ControlPath exchange, PageQuery query) {
+        BindingPage page = OutgoingBindings.page(
+                queries, exchange, query.value("bound"), TableList.number(query.value("page"), 1));
+        return TableList.cutElsewhere(
+                page.bindings().stream().map(BindingRow::to).toList(),
+                page.total(),
+                page.matching(),
+                page.page(),
+                BindingPage.SIZE,
+                query.parameters());
     }
 
     @PostMapping("/exchange")

@@ -3,9 +3,9 @@ package io.leveret.admin.limit;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
+import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
-import io.leveret.model.view.QueueView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,10 @@ final class Usage {
         return ofVhosts.computeIfAbsent(
                         limit,
                         key -> key.equals("max-queues")
-                                ? counted(queueList.all(), QueueView::vhost)
+                                ? queueList.groups().stream()
+                                        .collect(Collectors.groupingBy(
+                                                group -> group.example().vhost(),
+                                                Collectors.summingLong(QueueGroup::size)))
                                 : counted(connections(), ConnectionView::vhost))
                 .getOrDefault(vhost, 0L);
     }

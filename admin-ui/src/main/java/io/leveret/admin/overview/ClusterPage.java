@@ -12,17 +12,19 @@ import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Alarms;
 import io.leveret.admin.web.Frame;
+import io.leveret.admin.web.ListedQueue;
 import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.PageQuery;
 import io.leveret.admin.web.TableList;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.PastView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -36,19 +38,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
  */
 @Page
 class ClusterPage {
-    private static final TableList.Columns<RiskRow> COLUMNS = new TableList.Columns<>(
-            Map.of(
-                    "name",
-                    Comparator.comparing(RiskRow::name),
-                    "safety",
-                    Comparator.comparing((RiskRow row) -> row.safety().verdict())
-                            .thenComparing(RiskRow::name)),
-            "safety",
-            (row, text, parameters) -> text.test(row.name())
-                    && (!parameters.containsKey("leader")
-                            || parameters
-                                    .get("leader")
-                                    .equals(row.safety().queue().leader())));
+    private static final int PLACEMENTS_SHOWN = 30;
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -66,16 +56,33 @@ class ClusterPage {
     @Needs(Tag.MONITORING)
     String cluster(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
         List<NodeView> nodes = queries.list(ControlPath.of("nodes"), NodeView.class);
-        List<RiskRow> rows = queueList.all().stream()
-                .filter(queue -> frame.shows(queue.vhost()))
-                .map(queue -> RiskRow.of(QueueSafety.of(queue, frame.cluster()), nodes, clock))
-                .toList();
-        model.addAttribute("list", TableList.of(rows, COLUMNS, request));
+        List<QueueSafety> groups = frame.judged(queueList.groups());
+        List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
+        model.addAttribute(
+                "placements", placements.stream().limit(PLACEMENTS_SHOWN).toList());
+        model.addAttribute("placementCount", placements.size());
+        model.addAttribute("list", matrix(groups, nodes, request));
         model.addAttribute("nodes", nodes.stream().map(NodeRow::new).toList());
         model.addAttribute(
                 "nodeNames",
                 nodes.stream().map(node -> Words.shortNode(node.name())).toList());
         return "cluster/page";
+    }
+
+    private TableList<RiskRow> matrix(List<QueueSafety> groups, List<NodeView> nodes, HttpServletRequest request) {
+        PageQuery query = PageQuery.of(request);
+        String leader = query.value("leader");
+        String copies = query.value("copies");
+        Predicate<QueueSafety> isLed =
+                group -> leader.isEmpty() || leader.equals(group.queue().leader());
+        Predicate<QueueSafety> isPlaced = group -> copies.isEmpty()
+                || copies.equals(PlacementRow.Shape.of(group, nodes, clock).key());
+        ListedQueue.Order order =
+                query.value("sort").equals("name") ? ListedQueue.Order.byName() : ListedQueue.Order.bySafety();
+        TableList<ListedQueue> page = ListedQueue.page(groups, isLed.and(isPlaced), order, request);
+        return page.withRows(page.rows().stream()
+                .map(queue -> RiskRow.of(queue, nodes, clock))
+                .toList());
     }
 
     @PostMapping("/cluster")
@@ -127,10 +134,7 @@ class ClusterPage {
     }
 
     private List<DeadNode> dead(String name, Frame frame) {
-        List<QueueSafety> queues = queueList.all().stream()
-                .filter(queue -> frame.shows(queue.vhost()))
-                .map(queue -> QueueSafety.of(queue, frame.cluster()))
-                .toList();
+        List<QueueSafety> queues = frame.judged(queueList.groups());
         return DeadNode.all(frame.cluster(), queues, clock).stream()
                 .filter(node -> node.name().equals(name))
                 .toList();

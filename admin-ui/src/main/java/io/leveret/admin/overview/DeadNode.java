@@ -47,7 +47,8 @@ public record DeadNode(String name, String since, String held) {
         Integer led = absence == null ? null : absence.led();
         long waiting = queues.stream()
                 .filter(queue -> node.name().equals(queue.queue().leader()))
-                .count();
+                .mapToLong(QueueSafety::count)
+                .sum();
         return (led == null ? "" : "It led " + Words.count(led, "queue") + ". ")
                 + "It has copies of " + Words.count((long) node.leaders() + node.mirrors(), "queue") + "."
                 + (waiting == 0 ? "" : " No other node has taken over " + Words.count(waiting, "queue") + ".");

@@ -52,12 +52,9 @@ class OverviewPage {
     @GetMapping("/")
     String overview(
             @RequestParam(defaultValue = "10 minutes") String span, @ModelAttribute("frame") Frame frame, Model model) {
-        OverviewView overview = queries.get(ControlPath.of("overview"), OverviewView.class);
+        OverviewView overview = queries.get(ControlPath.of("overview").recent(), OverviewView.class);
         ClusterState cluster = frame.cluster();
-        List<QueueSafety> queues = queueList.all().stream()
-                .filter(queue -> frame.shows(queue.vhost()))
-                .map(queue -> QueueSafety.of(queue, cluster))
-                .toList();
+        List<QueueSafety> queues = frame.judged(queueList.groups());
         model.addAttribute("alarms", Alarms.of(cluster));
         model.addAttribute("dead", DeadNode.all(cluster, queues, clock));
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
@@ -74,8 +71,10 @@ class OverviewPage {
     private static List<Total> totals(OverviewView overview, List<QueueSafety> queues) {
         OverviewView.ObjectTotals objects = overview.objectTotals();
         MessageStats stats = overview.messageStats();
-        long mirrored =
-                queues.stream().filter(queue -> queue.replicas().size() > 1).count();
+        long mirrored = queues.stream()
+                .filter(queue -> queue.replicas().size() > 1)
+                .mapToLong(QueueSafety::count)
+                .sum();
         boolean isPartial = queues.stream()
                 .map(QueueSafety::verdict)
                 .anyMatch(verdict -> verdict == QueueSafety.Verdict.DOWN || verdict == QueueSafety.Verdict.PAUSED);

@@ -3,34 +3,37 @@ package io.leveret.admin.overview;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.CopyMark;
 import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.ListedQueue;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Pill;
 import io.leveret.admin.web.Verdicts;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A queue with its copy on each node.
  *
  * @param cells one for each node, in their order
  */
-public record RiskRow(QueueSafety safety, List<Cell> cells) {
+public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
 
     /** The queue's copy on one node, or "no copy". */
     public record Cell(String kind, String text) {}
 
-    static RiskRow of(QueueSafety safety, List<NodeView> nodes, Clock clock) {
+    static RiskRow of(ListedQueue queue, List<NodeView> nodes, Clock clock) {
+        QueueSafety safety = queue.group();
         return new RiskRow(
-                safety, nodes.stream().map(node -> cell(safety, node, clock)).toList());
-    }
-
-    public String name() {
-        return safety.queue().name();
+                queue.name(),
+                safety,
+                nodes.stream()
+                        .map(node -> cell(safety, node, clock, CopyMark::words))
+                        .toList());
     }
 
     public String link() {
-        return Paths.queue(safety.queue().vhost(), safety.queue().name());
+        return Paths.queue(safety.queue().vhost(), name);
     }
 
     public String rowClass() {
@@ -45,12 +48,12 @@ public record RiskRow(QueueSafety safety, List<Cell> cells) {
         return Advice.of(safety);
     }
 
-    private static Cell cell(QueueSafety safety, NodeView node, Clock clock) {
+    static Cell cell(QueueSafety safety, NodeView node, Clock clock, Function<CopyMark, String> words) {
         return safety.replicas().stream()
                 .filter(replica -> replica.node().equals(node.name()))
                 .findFirst()
                 .map(replica -> CopyMark.of(replica, clock))
-                .map(mark -> new Cell(mark.kind(), mark.kind().equals("leader") ? "leads" : mark.words()))
+                .map(mark -> new Cell(mark.kind(), mark.kind().equals("leader") ? "leads" : words.apply(mark)))
                 .orElse(new Cell("none", "no copy"));
     }
 }

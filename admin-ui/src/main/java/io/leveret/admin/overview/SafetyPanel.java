@@ -61,7 +61,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         Map<QueueSafety.Verdict, Long> counts = new EnumMap<>(QueueSafety.Verdict.class);
         List<Group> groups = new ArrayList<>();
         byReason.forEach((reason, same) -> {
-            long count = same.size();
+            long count = same.stream().mapToLong(QueueSafety::count).sum();
             counts.merge(reason.verdict(), count, Long::sum);
             if (!reason.verdict().isFine()) {
                 String advice = count == 1 ? Advice.of(same.get(0)) : Advice.of(reason, cluster);
@@ -79,9 +79,9 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
 
     private static List<Example> examples(List<QueueSafety> queues) {
         return queues.stream()
+                .flatMap(group -> group.names().stream()
+                        .map(name -> new Example(name, Paths.queue(group.queue().vhost(), name))))
                 .limit(EXAMPLES)
-                .map(QueueSafety::queue)
-                .map(queue -> new Example(queue.name(), Paths.queue(queue.vhost(), queue.name())))
                 .toList();
     }
 

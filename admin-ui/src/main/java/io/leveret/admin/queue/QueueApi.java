@@ -3,6 +3,7 @@ package io.leveret.admin.queue;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
@@ -19,8 +20,10 @@ import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -40,21 +43,22 @@ class QueueApi {
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final QueueList queueList;
 
-    QueueApi(BrokerQueries queries, BrokerCommands commands) {
+    QueueApi(BrokerQueries queries, BrokerCommands commands, QueueList queueList) {
         this.queries = queries;
         this.commands = commands;
+        this.queueList = queueList;
     }
 
     @GetMapping("/queues")
     Object queues(HttpServletRequest request, SignedInUser user) {
-        List<QueueView> queues = queries.list(listPath(request, ControlPath.of("queues")), QueueView.class);
-        return shown(Visible.in(queues, QueueView::vhost, user::maySee), request);
+        return list(ControlPath.of("queues"), user::maySee, request);
     }
 
     @GetMapping("/queues/{vhost}")
     Object queues(@PathVariable String vhost, HttpServletRequest request) {
-        return shown(queries.list(listPath(request, ControlPath.of("queues", vhost)), QueueView.class), request);
+        return list(ControlPath.of("queues", vhost), vhost::equals, request);
     }
 
     @GetMapping("/queues/{vhost}/{name}")
@@ -147,13 +151,31 @@ class QueueApi {
         return isPlain ? path.withoutStatistics() : path;
     }
 
-    private static Object shown(List<QueueView> queues, HttpServletRequest request) {
+    private Object list(ControlPath whole, Predicate<String> isShown, HttpServletRequest request) {
         ListQuery query = ListQuery.of(request);
-        if (!WithoutStatistics.isWanted(request)) {
-            return query.apply(queues);
+        List<QueueList.Key> keys = query.isPageByNames() ? keys(isShown) : List.of();
+        if (!keys.isEmpty()) {
+            return query.pageByNames(keys, page -> shown(queueList.freshRows(page), request));
         }
-        return query.apply(queues.stream()
-                .map(queue -> WithoutStatistics.of(queue, request))
-                .toList());
+        List<QueueView> queues = queries.list(listPath(request, whole), QueueView.class);
+        return query.apply(shown(Visible.in(queues, QueueView::vhost, isShown), request));
+    }
+
+    /** The queues of these vhosts, in the order of the whole list; none when the node cannot tell the names alone. */
+    private List<QueueList.Key> keys(Predicate<String> isShown) {
+        return queueList.freshGroups().orElse(List.of()).stream()
+                .filter(group -> isShown.test(group.example().vhost()))
+                .flatMap(group -> group.names().stream()
+                        .map(name -> new QueueList.Key(group.example().vhost(), name)))
+                .sorted(Comparator.comparing(QueueList.Key::vhost).thenComparing(QueueList.Key::name))
+                .toList();
+    }
+
+    private static List<?> shown(List<QueueView> queues, HttpServletRequest request) {
+        return WithoutStatistics.isWanted(request)
+                ? queues.stream()
+                        .map(queue -> WithoutStatistics.of(queue, request))
+                        .toList()
+                : queues;
     }
 }

@@ -1,14 +1,13 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
-import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.ColumnChoice;
 import io.leveret.admin.web.FormFaultException;
 import io.leveret.admin.web.Frame;
+import io.leveret.admin.web.ListedQueue;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.PageQuery;
@@ -19,18 +18,16 @@ import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.web.Verdicts;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.QueueDeclaration;
-import io.leveret.model.view.MessageStats;
+import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.view.NodeView;
-import io.leveret.model.view.QueueFigures;
+import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -41,23 +38,17 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** The list of queues, with quick filters that show how many queues they match. */
 @Page
 class QueuePages {
-    private static final TableList.Columns<QueueRow> COLUMNS = new TableList.Columns<>(
-            Map.ofEntries(
-                    Map.entry("name", byName()),
-                    by("leader", row -> String.valueOf(row.queue().leader())),
-                    by("safety", row -> row.safety().verdict()),
-                    by("state", row -> row.state().text()),
-                    by("consumers", row -> row.sortFigure(QueueFigures::consumers)),
-                    by("ready", row -> row.sortFigure(QueueFigures::ready)),
-                    by("unacked", row -> row.sortFigure(QueueFigures::unacked)),
-                    by("total", row -> row.sortFigure(QueueFigures::messages)),
-                    by("bytes", row -> row.sortFigure(QueueFigures::bytes)),
-                    by("memory", row -> row.sortFigure(QueueFigures::memory)),
-                    by("in", row -> row.sortRate(MessageStats.Counter.PUBLISH)),
-                    by("deliver", row -> row.sortRate(MessageStats.Counter.DELIVER_GET)),
-                    by("ack", row -> row.sortRate(MessageStats.Counter.ACK))),
-            "name",
-            (row, text, parameters) -> text.test(row.name()) && passesQuick(row, parameters));
+    /** The figure of each column that has one. */
+    private static final Map<String, QueueMeasure> MEASURES = Map.of(
+            "consumers", QueueMeasure.CONSUMERS,
+            "ready", QueueMeasure.READY,
+            "unacked", QueueMeasure.UNACKED,
+            "total", QueueMeasure.MESSAGES,
+            "bytes", QueueMeasure.BYTES,
+            "memory", QueueMeasure.MEMORY,
+            "in", QueueMeasure.PUBLISH_RATE,
+            "deliver", QueueMeasure.DELIVER_RATE,
+            "ack", QueueMeasure.ACK_RATE);
 
     private static final List<ColumnChoice.Column> OFFERED = List.of(
             ColumnChoice.usual("leader", "Leader"),
@@ -74,13 +65,12 @@ class QueuePages {
             ColumnChoice.usual("deliver", "Deliver /s"),
             ColumnChoice.usual("ack", "Ack /s"));
 
-    private final BrokerQueries queries;
     private final BrokerCommands commands;
     private final QueueList queueList;
     private final Clock clock;
 
-    QueuePages(BrokerQueries queries, BrokerCommands commands, QueueList queueList, Clock clock) {
-        this.queries = queries;
+    QueuePages(BrokerCommands commands, QueueList queueList, Clock clock) {
+
         this.commands = commands;
         this.queueList = queueList;
         this.clock = clock;
@@ -91,15 +81,21 @@ class QueuePages {
 
     @GetMapping("/queues")
     String list(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
-        List<QueueRow> rows = queueList.all().stream()
-                .filter(queue -> frame.shows(queue.vhost()))
-                .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
-                .toList();
-        model.addAttribute("list", TableList.of(rows, COLUMNS, request));
-        model.addAttribute("quick", quick(rows, request));
+        List<QueueSafety> groups = frame.judged(queueList.groups());
+        PageQuery query = PageQuery.of(request);
+        TableList<ListedQueue> page = ListedQueue.page(
+                groups, group -> passesQuick(group, query.parameters()), order(query.value("sort")), request);
+        List<QueueView> shown =
+                queueList.rows(page.rows().stream().map(ListedQueue::key).toList());
+        model.addAttribute(
+                "list",
+                page.withRows(shown.stream()
+                        .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
+                        .toList()));
+        model.addAttribute("quick", quick(groups, request));
         model.addAttribute(
                 "nodeNames",
-                queries.list(ControlPath.of("nodes"), NodeView.class).stream()
+                frame.cluster().nodes().stream()
                         .filter(NodeView::isRunning)
                         .map(NodeView::name)
                         .toList());
@@ -141,26 +137,34 @@ class QueuePages {
         return "redirect:/queues";
     }
 
-    private static List<Quick> quick(List<QueueRow> rows, HttpServletRequest request) {
+    private static List<Quick> quick(List<QueueSafety> groups, HttpServletRequest request) {
         List<Quick> quick = new ArrayList<>();
         String now = PageQuery.text(PageQuery.of(request).without("sort dir page page_size"));
-        quick.add(new Quick(Pill.of("", "All " + Words.number(rows.size())), "?", now.isEmpty()));
+        quick.add(new Quick(
+                Pill.of(
+                        "",
+                        "All "
+                                + Words.number(groups.stream()
+                                        .mapToLong(QueueSafety::count)
+                                        .sum())),
+                "?",
+                now.isEmpty()));
         for (QueueSafety.Verdict verdict : QueueSafety.Verdict.values()) {
             if (!verdict.isFine()) {
                 Pill pill = Verdicts.pill(verdict);
                 addQuick(
                         quick,
                         now,
-                        rows,
+                        groups,
                         pill.kind(),
                         pill.text(),
                         "safety=" + verdict.name().toLowerCase(Locale.ROOT));
             }
         }
-        addQuick(quick, now, rows, "busy", "Syncing", "mirror=syncing");
-        addQuick(quick, now, rows, "bad", "Mirror down", "mirror=down");
+        addQuick(quick, now, groups, "busy", "Syncing", "mirror=syncing");
+        addQuick(quick, now, groups, "bad", "Mirror down", "mirror=down");
         Map<String, Long> leaders = new TreeMap<>();
-        rows.forEach(row -> leaders.merge(String.valueOf(row.queue().leader()), 1L, Long::sum));
+        groups.forEach(group -> leaders.merge(String.valueOf(group.queue().leader()), (long) group.count(), Long::sum));
         leaders.forEach((node, count) -> quick.add(new Quick(
                 new Pill("leader", Words.shortNode(node) + " leads " + Words.number(count), node),
                 "?leader=" + Paths.encoded(node),
@@ -169,44 +173,51 @@ class QueuePages {
     }
 
     private static void addQuick(
-            List<Quick> quick, String now, List<QueueRow> rows, String kind, String text, String query) {
+            List<Quick> quick, String now, List<QueueSafety> groups, String kind, String text, String query) {
         String[] pair = query.split("=", -1);
-        long count = rows.stream()
-                .filter(row -> passesQuick(row, Map.of(pair[0], pair[1])))
-                .count();
+        long count = groups.stream()
+                .filter(group -> passesQuick(group, Map.of(pair[0], pair[1])))
+                .mapToLong(QueueSafety::count)
+                .sum();
         if (count > 0 || now.equals(query)) {
             quick.add(new Quick(Pill.of(kind, text + " " + Words.number(count)), "?" + query, now.equals(query)));
         }
     }
 
-    private static boolean passesQuick(QueueRow row, Map<String, String> parameters) {
+    private static boolean passesQuick(QueueSafety group, Map<String, String> parameters) {
         String safety = parameters.get("safety");
-        if (safety != null && !row.safety().verdict().name().equalsIgnoreCase(safety)) {
+        if (safety != null && !group.verdict().name().equalsIgnoreCase(safety)) {
             return false;
         }
         String reason = parameters.get("reason");
-        if (reason != null && !row.safety().reason().name().equalsIgnoreCase(reason)) {
+        if (reason != null && !group.reason().name().equalsIgnoreCase(reason)) {
             return false;
         }
         String leader = parameters.get("leader");
-        if (leader != null && !leader.equals(row.queue().leader())) {
+        if (leader != null && !leader.equals(group.queue().leader())) {
             return false;
         }
         String mirror = parameters.get("mirror");
         if (mirror == null) {
             return true;
         }
-        return mirror.equals("down")
-                ? row.safety().hasMirrorDown()
-                : row.safety().isSyncing();
+        return mirror.equals("down") ? group.hasMirrorDown() : group.isSyncing();
     }
 
-    private static Comparator<QueueRow> byName() {
-        return Comparator.comparing(QueueRow::name).thenComparing(QueueRow::vhost);
-    }
-
-    private static <V extends Comparable<V>> Map.Entry<String, Comparator<QueueRow>> by(
-            String column, Function<QueueRow, V> value) {
-        return Map.entry(column, Comparator.comparing(value).thenComparing(byName()));
+    private ListedQueue.Order order(String column) {
+        QueueMeasure measure = MEASURES.get(column);
+        if (measure != null) {
+            return ListedQueue.Order.byFigure(column, queueList.values(measure));
+        }
+        return switch (column) {
+            case "leader" ->
+                ListedQueue.Order.byGroup(
+                        column, group -> String.valueOf(group.queue().leader()));
+            case "state" ->
+                ListedQueue.Order.byGroup(
+                        column, group -> new QueueRow(group, clock).state().text());
+            case "safety" -> ListedQueue.Order.bySafety();
+            default -> ListedQueue.Order.byName();
+        };
     }
 }

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A queue in the list, and at the top of its own page. */
@@ -215,16 +214,5 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     public String bytes() {
         QueueFigures figures = queue().figures();
         return Words.bytes(figures == null ? null : figures.bytes());
-    }
-
-    long sortFigure(Function<QueueFigures, @Nullable Number> figure) {
-        QueueFigures figures = queue().figures();
-        Number value = figures == null ? null : figure.apply(figures);
-        return value == null ? -1 : value.longValue();
-    }
-
-    double sortRate(MessageStats.Counter counter) {
-        MessageStats stats = queue().messageStats();
-        return stats == null ? -1 : stats.perSecond(counter);
     }
 }

@@ -31,9 +31,9 @@ public record NodeLoss(
         long messages = 0;
         for (QueueSafety queue : queues) {
             QueueSafety.Effect effect = queue.effectOfLosing(node);
-            counts.merge(effect, 1, Integer::sum);
+            counts.merge(effect, queue.count(), Integer::sum);
             Long atRisk = effect == QueueSafety.Effect.LOSES_MESSAGES ? queue.messagesAtRisk() : null;
-            messages += atRisk == null ? 0 : atRisk;
+            messages += atRisk == null ? 0 : atRisk * queue.count();
         }
         int failOver = counts.getOrDefault(QueueSafety.Effect.FAILS_OVER, 0);
         int lose = counts.getOrDefault(QueueSafety.Effect.LOSES_MESSAGES, 0);

@@ -1,6 +1,7 @@
 package io.leveret.admin.safety;
 
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.model.control.QueueGroup;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
@@ -24,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * statistics of the queue.
  *
  * @param replicas the leader first
+ * @param names the queues for which all this holds: the queue itself, or the group whose example it is
  */
-public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterState cluster) {
+public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterState cluster, List<String> names) {
 
     /** The safety of the queue, whichever node is lost. The worst comes first. */
     public enum Verdict {
@@ -101,6 +103,12 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
 
     /** Judges a queue in the present state of the nodes. */
     public static QueueSafety of(QueueView queue, ClusterState cluster) {
+        return of(new QueueGroup(queue, List.of(queue.name())), cluster);
+    }
+
+    /** Judges all queues of a group at once. */
+    public static QueueSafety of(QueueGroup group, ClusterState cluster) {
+        QueueView queue = group.example();
         ReplicationView replication = queue.replication();
         List<ReplicaView> recorded = replication == null ? fromNames(queue) : replication.replicas();
         return new QueueSafety(
@@ -110,7 +118,13 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
                         : recorded.stream()
                                 .map(replica -> asItIs(replica, cluster))
                                 .toList(),
-                cluster);
+                cluster,
+                group.names());
+    }
+
+    /** The number of queues for which all this holds. */
+    public int count() {
+        return names.size();
     }
 
     private static ReplicaView asItIs(ReplicaView replica, ClusterState cluster) {

@@ -55,7 +55,7 @@ class VhostPages {
 
     @GetMapping("/vhosts")
     String list(@ModelAttribute("frame") Frame frame, Model model) {
-        List<VhostRow> rows = queries.list(ControlPath.of("vhosts"), VhostView.class).stream()
+        List<VhostRow> rows = queries.list(ControlPath.of("vhosts").recent(), VhostView.class).stream()
                 .filter(vhost -> frame.user().mayList(vhost.name()))
                 .map(VhostRow::new)
                 .toList();

@@ -1,8 +1,10 @@
 package io.leveret.admin.web;
 
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
+import io.leveret.model.control.QueueGroup;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
@@ -134,6 +136,14 @@ public final class Frame {
      */
     public boolean shows(String candidate) {
         return user.maySee(candidate) && (vhost().isEmpty() || vhost().equals(candidate));
+    }
+
+    /** The safety of those groups that the page shows. */
+    public List<QueueSafety> judged(List<QueueGroup> groups) {
+        return groups.stream()
+                .filter(group -> shows(group.example().vhost()))
+                .map(group -> QueueSafety.of(group, cluster()))
+                .toList();
     }
 
     public boolean isWithVhosts() {

@@ -8,8 +8,8 @@ import io.leveret.admin.cluster.NodeWatch;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
-import io.leveret.model.view.QueueView;
 import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpSession;
@@ -49,7 +49,7 @@ class Frames implements ClusterCache {
     private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** The summary in the bar, and the lists that it was computed from. */
-    private record Counted(List<QueueView> queues, ClusterState nodes, Pill pill) {}
+    private record Counted(List<QueueGroup> queues, ClusterState nodes, Pill pill) {}
 
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
@@ -116,7 +116,7 @@ class Frames implements ClusterCache {
 
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
     private Pill pill(ClusterState nodes) {
-        List<QueueView> queues = queueList.all();
+        List<QueueGroup> queues = queueList.groups();
         Counted known = counted.get();
         if (known == null || known.queues() != queues || known.nodes() != nodes) {
             known = new Counted(queues, nodes, pill(nodes, queues));
@@ -125,12 +125,13 @@ class Frames implements ClusterCache {
         return known.pill();
     }
 
-    private static Pill pill(ClusterState nodes, List<QueueView> queues) {
+    private static Pill pill(ClusterState nodes, List<QueueGroup> queues) {
         Pill summary = Verdicts.summary(
                 nodes,
                 queues.stream()
                         .collect(Collectors.groupingBy(
-                                queue -> QueueSafety.of(queue, nodes).verdict(), Collectors.counting())));
+                                queue -> QueueSafety.of(queue, nodes).verdict(),
+                                Collectors.summingLong(QueueGroup::size))));
         int all = nodes.nodes().size();
         return new Pill(
                 summary.kind(),

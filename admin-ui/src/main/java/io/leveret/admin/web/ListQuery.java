@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -98,7 +99,24 @@ public record ListQuery(
             rows = new ArrayList<>(rows);
             Collections.reverse(rows);
         }
-        return page == 0 ? array(rows) : paged(rows, views.size());
+        return page == 0 ? array(rows) : paged(rows, views.size(), items -> items);
+    }
+
+    /** Whether the request is for one page, and the names alone decide what is on it. */
+    public boolean isPageByNames() {
+        return page > 0 && (sort == null || sort.equals("name"));
+    }
+
+    /** The page of such a request. Only the views of its rows are read. */
+    public <T extends Named> Object pageByNames(List<T> all, Function<List<T>, List<?>> views) {
+        List<T> rows = new ArrayList<>(name.isEmpty() ? all : named(all));
+        if (sort != null) {
+            rows.sort(Comparator.comparing(Named::name));
+        }
+        if (isReverse) {
+            Collections.reverse(rows);
+        }
+        return paged(rows, all.size(), views);
     }
 
     /** A row and its sort key. */
@@ -118,7 +136,7 @@ public record ListQuery(
                 : Json.tree(view).path("name").asString("");
     }
 
-    private <T> Object paged(List<T> rows, int total) {
+    private <T> Object paged(List<T> rows, int total, Function<List<T>, List<?>> views) {
         int pages = Math.max(1, (rows.size() + pageSize - 1) / pageSize);
         if (page > pages) {
             throw new ApiProblem(
@@ -127,7 +145,7 @@ public record ListQuery(
                     "Page out of range, page: " + page + " page size: " + pageSize + ", len: " + rows.size());
         }
         int from = (page - 1) * pageSize;
-        List<T> items = rows.subList(from, Math.min(rows.size(), from + pageSize));
+        List<?> items = views.apply(rows.subList(from, Math.min(rows.size(), from + pageSize)));
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("filtered_count", rows.size());
         answer.put("item_count", items.size());

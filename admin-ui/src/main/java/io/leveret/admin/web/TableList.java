@@ -90,6 +90,11 @@ public record TableList<T>(
         return new TableList<>(rows, total, matching, page, pageSize, "", parameters, "");
     }
 
+    /** The same page with other rows. */
+    public <R> TableList<R> withRows(List<R> others) {
+        return new TableList<>(others, total, matching, page, pageSize, error, parameters, defaultSort);
+    }
+
     public int pages() {
         return Math.max(1, (matching + pageSize - 1) / pageSize);
     }
@@ -163,7 +168,8 @@ public record TableList<T>(
         return candidate -> candidate.contains(wanted);
     }
 
-    private static int number(@Nullable String text, int otherwise) {
+    /** The number in a parameter, or the other one if it has none. */
+    public static int number(@Nullable String text, int otherwise) {
         return text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : otherwise;
     }
 }

@@ -22,11 +22,11 @@ class QueueListTest extends AdminTest {
     @Test
     void aChangeClearsTheCache() {
         queues.clear();
-        assertThat(queues.all()).hasSize(3);
+        assertThat(queues.groups()).hasSize(3);
         NODE.shows("/queues", List.of(Samples.queue("only", 1, List.of(Samples.leader(Samples.N1)), null)));
         NODE.on("PUT /cluster-name", request -> FakeNode.empty(204));
         commands.apply(Mutation.put("cluster name", "", "x", ControlPath.of("cluster-name"), new NamedView("x")));
-        assertThat(queues.all()).hasSize(1);
+        assertThat(queues.groups()).hasSize(1);
         queues.clear();
     }
 
@@ -40,7 +40,7 @@ class QueueListTest extends AdminTest {
         });
         List<Integer> seen = IntStream.range(0, 8)
                 .parallel()
-                .mapToObj(i -> queues.all().size())
+                .mapToObj(i -> queues.groups().size())
                 .toList();
         assertThat(seen).containsOnly(3);
         assertThat(NODE.received())

@@ -14,6 +14,7 @@ import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueReport;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -107,14 +108,16 @@ final class QueueListResource {
     /** One figure of all queues, from recent readings. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
         Map<String, Map<String, Double>> all = new HashMap<>();
+        Set<String> nodes = new HashSet<>();
         String path = "/node/queue-list/values/" + measure.word();
         for (QueueValues node : cluster.answers(
                 ownValues(cluster, measure), path, Map.of(), QueueValues.class, whole -> valuesIn(whole, measure))) {
+            nodes.addAll(node.nodes());
             node.values()
                     .forEach((vhost, values) ->
                             all.computeIfAbsent(vhost, first -> new HashMap<>()).putAll(values));
         }
-        return new QueueValues(all);
+        return new QueueValues(all, nodes);
     }
 
     private static CompletableFuture<QueueValues> ownValues(ClusterView cluster, QueueMeasure measure) {
@@ -130,6 +133,6 @@ final class QueueListResource {
                 values.computeIfAbsent(queue.vhost(), first -> new HashMap<>()).put(queue.name(), value);
             }
         }
-        return new QueueValues(values);
+        return new QueueValues(values, Set.of(report.node()));
     }
 }

@@ -1,0 +1,69 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Verdicts;
+import io.leveret.admin.web.Words;
+import io.leveret.model.view.NodeView;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** All queues that have one verdict, and the same copies on the same nodes. A few such rows show a whole cluster. */
+public record PlacementRow(Shape shape, long count) {
+    private static final Comparator<PlacementRow> WORST_FIRST = Comparator.comparing(
+                    (PlacementRow row) -> row.shape().verdict())
+            .thenComparing(PlacementRow::count, Comparator.reverseOrder())
+            .thenComparing(row -> row.shape().key());
+
+    /** What the queues have in common. It has a cell for each node, without the progress of a single queue. */
+    public record Shape(QueueSafety.Verdict verdict, List<RiskRow.Cell> cells) {
+        static Shape of(QueueSafety group, List<NodeView> nodes, Clock clock) {
+            return new Shape(
+                    group.verdict(),
+                    nodes.stream()
+                            .map(node -> RiskRow.cell(
+                                    group, node, clock, mark -> mark.replica().state()))
+                            .toList());
+        }
+
+        /** Names the shape in an address. */
+        String key() {
+            return verdict.name().toLowerCase(Locale.ROOT)
+                    + cells.stream()
+                            .map(cell -> "." + cell.text().replace(' ', '_'))
+                            .collect(Collectors.joining());
+        }
+    }
+
+    static List<PlacementRow> of(List<QueueSafety> groups, List<NodeView> nodes, Clock clock) {
+        Map<Shape, Long> counts = groups.stream()
+                .collect(Collectors.groupingBy(
+                        group -> Shape.of(group, nodes, clock), Collectors.summingLong(QueueSafety::count)));
+        return counts.entrySet().stream()
+                .map(each -> new PlacementRow(each.getKey(), each.getValue()))
+                .sorted(WORST_FIRST)
+                .toList();
+    }
+
+    public String queues() {
+        return Words.count(count, "queue");
+    }
+
+    /** The list of these queues. */
+    public String link() {
+        return "/cluster?copies=" + Paths.encoded(shape.key()) + "#mx-h";
+    }
+
+    public String rowClass() {
+        return Verdicts.rowClass(shape.verdict());
+    }
+
+    public Pill verdict() {
+        return Verdicts.pill(shape.verdict());
+    }
+}
