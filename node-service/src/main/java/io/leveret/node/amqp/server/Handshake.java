@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import java.util.concurrent.CompletionException;
 import io.leveret.model.VhostName;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -159,10 +160,15 @@ final class Handshake {
     }
 
     private void notChecked(Throwable thrown) {
-        host.refuse(
-                thrown instanceof LoginsOverloadedException
-                        ? AmqpException.connection(ReplyCode.RESOURCE_ERROR, String.valueOf(thrown.getMessage()))
-                        : Faults.translate(thrown));
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        String refusal = registry.refusal();
+        if (refusal != null) {
+            host.refuse(AmqpException.connection(ReplyCode.CONNECTION_FORCED, refusal));
+        } else if (cause instanceof LoginsOverloadedException) {
+            host.refuse(AmqpException.connection(ReplyCode.RESOURCE_ERROR, String.valueOf(cause.getMessage())));
+        } else {
+            host.refuse(Faults.translate(thrown));
+        }
     }
 
     private void loggedIn(String user, @Nullable Login found) {

@@ -56,6 +56,19 @@ class LoginProtocolTest {
     }
 
     @Test
+    void aLoginThatCannotBeCheckedHearsWhetherTheNodeIsBusyOrStops() throws IOException {
+        broker.hashing.shutdown();
+        try (RawClient early = greeted();
+                RawClient late = greeted()) {
+            early.startOk("PLAIN", "\0guest\0guest", true);
+            assertThat(early.next()).startsWith("connection.close 506");
+            broker.server.connections().refuseForGood("shutdown");
+            late.startOk("PLAIN", "\0guest\0guest", true);
+            assertThat(late.next()).startsWith("connection.close 320");
+        }
+    }
+
+    @Test
     void loginAttemptsAreCounted() throws IOException {
         RawClient.open(broker.port).close();
         try (RawClient wrong = greeted();

@@ -48,8 +48,8 @@ final class MemoryBroker implements AutoCloseable {
     final Authenticator authenticator;
     final AmqpServer server;
     final int port;
+    final ExecutorService hashing = Executors.newSingleThreadExecutor();
     private final EventLoops loops;
-    private final ExecutorService hashing = Executors.newSingleThreadExecutor();
 
     MemoryBroker(int loopCount, int port) {
         this(loopCount, port, 0);
