@@ -26,6 +26,7 @@ final class KnownCommits {
     private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
     private final Runnable wake;
     private volatile LogPoint applied = new LogPoint(0, 0, -1);
+    private volatile boolean isClosed;
 
     /** @param wake asks for a step */
     KnownCommits(Runnable wake) {
@@ -49,6 +50,9 @@ final class KnownCommits {
         waiting.add(waiter);
         answerReached();
         written();
+        if (isClosed) {
+            close();
+        }
         return waiter.answer();
     }
 
@@ -86,8 +90,9 @@ final class KnownCommits {
         return waiting.isEmpty() ? null : PATIENCE_NANOS;
     }
 
-    /** Fails all that wait. */
+    /** Fails all that wait, now or later. */
     void close() {
+        isClosed = true;
         for (Waiter each = waiting.poll(); each != null; each = waiting.poll()) {
             each.answer().completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
         }

@@ -18,6 +18,19 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class KnownCommitsTest extends MetadataStores {
     @Test
+    void nobodyWaitsForAStoreThatIsClosed() {
+        KnownCommits closing = new KnownCommits(() -> {});
+        LogPoint entry = new LogPoint(0, 1, 7);
+        CompletableFuture<?> before = closing.reach(entry, 0);
+        assertThat(before).isNotDone();
+
+        closing.close();
+
+        assertThat(before).isCompletedExceptionally();
+        assertThat(closing.reach(entry, 0)).as("asked after the close").isCompletedExceptionally();
+    }
+
+    @Test
     void onlyTheSameEntryOfTheSameGenerationIsCommitted() throws Exception {
         electionMin = Duration.ofMinutes(10);
         try (RaftLink link = new RaftLink(settings("a@host"), 0, group -> new BaseStateMachine(), true, () -> {})) {
