@@ -10,7 +10,9 @@ public enum PublisherKind {
     DEAD_LETTERS,
     BRIDGE,
     HTTP,
-    RESTORE;
+    RESTORE,
+    TRACES,
+    EVENTS;
 
     private static final long FIRST = 1L << 61;
     private static final long RANGE = 1L << 56;

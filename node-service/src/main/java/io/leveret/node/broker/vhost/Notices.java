@@ -1,5 +1,6 @@
 package io.leveret.node.broker.vhost;
 
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -17,11 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Notices implements Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(Notices.class);
-    /** Publishers of clients are numbered from 1 on and never reach these numbers. */
-    static final long TRACES = 1L << 60;
-
-    static final long EVENTS = TRACES + 1;
-
     private static final long UNANSWERED_BYTES_MAX = 32 << 20;
 
     private final long serial;
@@ -31,9 +27,9 @@ final class Notices implements Publisher {
     private final Map<Long, Unanswered> unanswered = new HashMap<>();
     private long lastNumber;
 
-    /** @param serial {@link #TRACES} or {@link #EVENTS}: queues tell the publishers of a node apart by it */
-    Notices(long serial, SerialExecutor executor) {
-        this.serial = serial;
+    /** @param kind a broker has one publisher of it */
+    Notices(PublisherKind kind, SerialExecutor executor) {
+        this.serial = kind.serials().get();
         this.executor = executor;
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.vhost;
 
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
@@ -20,8 +21,8 @@ public final class VirtualHosts {
 
     public VirtualHosts(VhostServices services) {
         this.services = services;
-        this.notices = new Notices(Notices.TRACES, services.timers());
-        this.events = new Notices(Notices.EVENTS, services.timers());
+        this.notices = new Notices(PublisherKind.TRACES, services.timers());
+        this.events = new Notices(PublisherKind.EVENTS, services.timers());
     }
 
     /** How often clients of this node have declared a queue, whether it was there or not. */
