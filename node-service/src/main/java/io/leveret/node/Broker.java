@@ -314,6 +314,7 @@ final class Broker {
         diskDeadline.addListener(hangingDisk);
         diskDeadline.start(faults);
         open(data.startProbe(diskDeadline, faults));
+        await(new Maintenance(store, connections(), planner, loops.next()).start());
         if (config.isWitness()) {
             LOG.info(
                     "{} is a witness: it votes. Settings for clients, definitions and shovels have no effect here",
@@ -323,7 +324,6 @@ final class Broker {
         if (definitions != null) {
             definitions.load(control);
         }
-        await(new Maintenance(store, connections(), planner, loops.next()).start());
         amqp.start();
         bridges.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);

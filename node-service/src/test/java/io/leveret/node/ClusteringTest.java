@@ -108,6 +108,30 @@ class ClusteringTest extends WholeNodesTest {
     }
 
     @Test
+    void aNodeSaysThatItsPartnerAndItsSettingsBelongToAnotherCluster() throws Exception {
+        Node a = new Node("a", Map.of());
+        Node b = new Node("b", Map.of(), a);
+        atOnce(NodeProcess::startBroker, a, b);
+        b.process.stopBroker();
+        a.store().suspend(true);
+        await().until(() -> a.process.state().equals("paused"));
+        a.process.stopBroker();
+        a.process.reset(true);
+        a.process.startBroker();
+
+        b.environment.put("LEVERET_INITIAL_MEMBERS", b.address + ",z=nowhere.invalid");
+        NodeProcess misled = b.newProcess();
+        try (LoggedLines log = new LoggedLines()) {
+            Future<?> start = threads.submit(misled::startBroker);
+            log.await("the settings name other nodes, but the data of this node belongs to the cluster of [a, b]");
+            log.await("a belongs to another cluster than this node");
+            assertThat(start).isNotDone();
+        } finally {
+            misled.stopBroker();
+        }
+    }
+
+    @Test
     void aWitnessKeepsOneOfTwoNodesGoingAndTheOtherIsForgottenOnlyWithConsent() throws Exception {
         Node witness = new Node("w", Map.of("LEVERET_ROLE", "witness", "LEVERET_DISK_FREE_LIMIT", "1000000GB"));
         Node a = new Node("a", Map.of(), witness);
@@ -121,6 +145,12 @@ class ClusteringTest extends WholeNodesTest {
         b.fill("ha.orders");
         await().until(() -> a.store().cluster().load(a.address.name()).replicas() == 2);
         assertThat(a.store().cluster().load(witness.address.name()).replicas()).isZero();
+
+        witness.ask("PUT", "/node/maintenance", "");
+        assertThat(witness.store().cluster().isDraining(witness.address.name())).isTrue();
+        witness.process.stopBroker();
+        witness.process.startBroker();
+        assertThat(witness.store().cluster().isDraining(witness.address.name())).as("a restart ends the maintenance").isFalse();
 
         b.process.stopBroker();
         a.expectAll("ha.orders");
