@@ -1,5 +1,8 @@
 package io.leveret.node;
 
+import java.util.Objects;
+import java.util.function.Predicate;
+import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
@@ -37,12 +40,13 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * no majority, and others serve in a newer generation -> {@link #leftBehind} completes
+ * a new majority, and they do -------------------------> the same: those left behind may be a majority of their own
  * a majority, and others serve without this node ------> an error in the log: the cluster is split
  * a replica is merged after a return ------------------> the report says so
  * the cluster has two voters --------------------------> a warning in the log
  * </pre>
  */
-final class ForceBootWatch implements AutoCloseable {
+final class ForceBootWatch implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootWatch.class);
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -57,6 +61,9 @@ final class ForceBootWatch implements AutoCloseable {
     private volatile @Nullable Worker worker;
     /** Null until the node is up. */
     private volatile @Nullable ForceBootReport report;
+
+    /** Whether this node has looked for a survivor since it got its majority. */
+    private volatile boolean isSettled;
 
     private boolean isFirstLook = true;
     private boolean hadTwoVoters;
@@ -78,6 +85,18 @@ final class ForceBootWatch implements AutoCloseable {
 
     void start(FaultHandler faults) {
         worker = Worker.start("force-boot", this::step, faults);
+        store.addMajorityListener(this);
+    }
+
+    @Override
+    public void majorityLost() {
+        isSettled = false;
+    }
+
+    @Override
+    public void majorityBack() {
+        isSettled = false;
+        Objects.requireNonNull(worker).ring();
     }
 
     /** Completes when the broker must be closed, and be started again after {@link #prepareReturn}. */
@@ -92,12 +111,15 @@ final class ForceBootWatch implements AutoCloseable {
 
     /** See {@link OtherSide#answer}. */
     Standing standing(NodeName asking) throws IOException {
-        return OtherSide.answer(store, atStart, folder, asking);
+        return OtherSide.answer(store, atStart, folder, asking, isSettled);
     }
 
     /** Starts the replicas of a node that has caught up. On the thread of the start. */
     void bringUp(Departure.Start nodeUp, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
+        if (!settle()) {
+            throw new ExecutionException("another node went on without it after a force_boot. Start it first", null);
+        }
         refuseSplit();
         boolean isReturn = comeback.caughtUp();
         if (isReturn) {
@@ -118,7 +140,7 @@ final class ForceBootWatch implements AutoCloseable {
                 if (!isFirstLook) {
                     lookForSurvivor();
                 }
-            } else if (current != null) {
+            } else if (current != null && (isSettled || settle())) {
                 warnOfTwoVoters();
                 followMerges(current);
                 if (store.cluster().generation() > 0
@@ -138,24 +160,35 @@ final class ForceBootWatch implements AutoCloseable {
         return LOOK_NANOS;
     }
 
-    private List<Standing> ask(Set<NodeName> except) {
+    private List<Standing> ask(Set<NodeName> except, Predicate<Standing> isEnough) {
         List<MemberAddress> members = new ArrayList<>(atStart.members());
         if (report != null) {
             members.addAll(store.cluster().addresses().values());
         }
-        CompletableFuture<List<Standing>> answers = others.ask(new Roster(atStart.clusterId(), members), except);
+        CompletableFuture<List<Standing>> answers = others.ask(new Roster(atStart.clusterId(), members), except, isEnough);
         asked = answers;
         return answers.join();
     }
 
-    /** A node stays with its own generation while that still serves. Of the others, the survivor knows most. */
+    /** Returns false if this node is left behind although it has a majority. A majority of two voters lacks nobody. */
+    private boolean settle() throws IOException {
+        if (store.voters().size() > 2) {
+            lookForSurvivor();
+        }
+        boolean isStaying = !leftBehind.isDone();
+        isSettled = isStaying;
+        return isStaying;
+    }
+
+    /** A node stays with its own generation while a settled node of that serves. Of the others, the survivor knows most. */
     private void lookForSurvivor() throws IOException {
         if (!MetadataFolder.hasLog(folder) || ForceBoot.ordered(folder).isPresent()) {
             return;
         }
         int own = comeback.generation();
-        List<Standing> serving = ask(Set.of());
-        if (!store.hasMajority() && serving.stream().noneMatch(each -> each.generation() == own)) {
+        Predicate<Standing> isOwnSide = each -> each.generation() == own && each.isSettled();
+        List<Standing> serving = ask(Set.of(), isOwnSide);
+        if (serving.stream().noneMatch(isOwnSide)) {
             serving.stream()
                     .filter(each -> each.generation() > own)
                     .max(Comparator.comparingInt(Standing::generation)
@@ -168,11 +201,14 @@ final class ForceBootWatch implements AutoCloseable {
         if (store.cluster().generation() == 0) {
             return;
         }
-        for (Standing each : ask(store.voters())) {
+        for (Standing each : ask(store.voters(), answer -> false)) {
+            if (each.generation() < store.cluster().generation() && !each.isSettled() && report != null) {
+                continue; // it is about to find this node, and to return
+            }
             if (each.generation() != store.cluster().generation()
                     || !each.voters().contains(store.localNode().value())) {
                 throw new IOException("force_boot has split the cluster: " + each.node()
-                        + " serves without this node, and the two cannot be merged."
+                        + " serves without this node."
                         + " Both keep their data. Run only one of them, and see docs/force-boot.md");
             }
         }

@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import java.util.function.Predicate;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
@@ -36,28 +37,34 @@ final class OtherSide {
         this.randomness = randomness;
     }
 
-    /** Asks the members, except this node and the given ones. Completes within some seconds, and never fails. */
-    CompletableFuture<List<Standing>> ask(Roster roster, Set<NodeName> except) {
+    /**
+     * Asks the members, except this node and the given ones. Completes within some seconds, and never fails.
+     *
+     * @param isEnough such an answer is the whole result, so that nobody waits for a machine that is off
+     */
+    CompletableFuture<List<Standing>> ask(Roster roster, Set<NodeName> except, Predicate<Standing> isEnough) {
         List<CompletableFuture<Optional<Standing>>> asked = roster.members().stream()
                 .filter(each -> !each.name().equals(config.nodeName()) && !except.contains(each.name()))
-                .map(this::askOne)
+                .map(each -> askOne(each, roster.clusterId()))
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        CompletableFuture<List<Standing>> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
                 .thenApply(done -> asked.stream()
                         .flatMap(each -> each.join().stream())
-                        .filter(each -> each.clusterId().equals(roster.clusterId()))
+                        
                         .toList());
+        asked.forEach(each -> each.thenAccept(answer -> answer.filter(isEnough).map(List::of).ifPresent(all::complete)));
+        return all;
     }
 
-    private CompletableFuture<Optional<Standing>> askOne(MemberAddress member) {
+    private CompletableFuture<Optional<Standing>> askOne(MemberAddress member, String clusterId) {
         if (greetings == null) {
             greetings = new Greetings(config.secret(), clock, randomness);
         }
-        return greetings.standing(member.control(), config.nodeName());
+        return greetings.standing(member.control(), config.nodeName()).thenApply(answer -> answer.filter(each -> each.clusterId().equals(clusterId)));
     }
 
     /** The answer to such a question. */
-    static Standing answer(RatisMetadataStore store, Roster roster, Path metadata, NodeName asking) throws IOException {
+    static Standing answer(RatisMetadataStore store, Roster roster, Path metadata, NodeName asking, boolean isSettled) throws IOException {
         if (!store.hasMajority() || store.raftLeader() == null) {
             throw new IOException("this node has no majority");
         }
@@ -66,7 +73,7 @@ final class OtherSide {
         return new Standing(
                 store.localNode().value(),
                 roster.clusterId(),
-                image.generation(),
+                image.generation(), isSettled,
                 store.voters().stream().map(NodeName::value).toList(),
                 known == null ? null : known.storeId(),
                 known == null ? 0 : known.boot(),

@@ -1,5 +1,7 @@
 package io.leveret.node;
 
+import java.util.stream.Stream;
+import io.leveret.node.cluster.metadata.RatisMetadataStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -96,6 +98,57 @@ class ForceBootTest extends WholeNodesTest {
         a.process.stopBroker();
         b.process.startBroker();
         b.expectAll("lonely");
+    }
+
+    @Test
+    void twoOfThreeNodesThatComeBackTogetherReturnToTheSurvivor() throws Exception {
+        Node a = new Node("a", Map.of());
+        Node b = new Node("b", Map.of(), a);
+        Node c = new Node("c", Map.of(), a);
+        atOnce(NodeProcess::startBroker, a, b, c);
+        a.ask("PUT", "/policies/%2F/ha", "{'pattern':'^ha','definition':{'ha-mode':'all','ha-sync-mode':'automatic'}}");
+        b.fill("ha.orders");
+        c.fill("lonely");
+        a.process.stopBroker();
+        b.fill("ha.orders");
+
+        // Both are paused, as by a broken switch, and then find each other.
+        pause(b, c);
+        a.server.close();
+        a.process.forceBoot();
+        a.process.startBroker();
+        a.fill("ha.orders");
+        List<RatisMetadataStore> paused = List.of(b.store(), c.store());
+        a.listen();
+        paused.forEach(each -> each.suspend(false));
+        expectMerged(a, 3 * MESSAGES);
+
+        // Both are down, and start together.
+        a.process.stopBroker();
+        b.fill("ha.orders");
+        pause(b, c);
+        atOnce(NodeProcess::stopBroker, b, c);
+        a.process.forceBoot();
+        a.process.startBroker();
+        atOnce(NodeProcess::startBroker, b, c);
+        assertThat(List.of(b, c)).allMatch(each -> each.store().cluster().generation() == 2);
+        expectMerged(a, 4 * MESSAGES);
+    }
+
+    private static void pause(Node... all) {
+        Stream.of(all).forEach(each -> each.store().suspend(true));
+        await().until(() -> Stream.of(all).allMatch(each -> each.process.state().equals("paused")));
+    }
+
+    private void expectMerged(Node survivor, int messages) throws Exception {
+        survivor.awaitMembers("a", "b", "c");
+        await().until(() -> nodes.stream().allMatch(each -> each.process.state().equals("running")));
+        await().until(() -> survivor.store().cluster().placements().values().stream()
+                .allMatch(each -> each.leader() != null && each.abandoned().isEmpty()));
+        try (Connection connection = survivor.connect()) {
+            assertThat(connection.createChannel().messageCount("ha.orders")).isEqualTo(messages);
+        }
+        survivor.expectAll("lonely");
     }
 
     private static List<String> report(Node node) {

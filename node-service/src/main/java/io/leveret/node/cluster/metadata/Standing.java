@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What a node that serves with a majority knows of another node. That node asks when it suspects a forced start.
  *
  * @param node the node that answers
+ * @param isSettled false while that node has a new majority, and may still find that it was left behind
  * @param storeId of the node that asks; null when the cluster does not know it
  * @param boot the last one of the node that asks which the cluster has recorded
  * @param copies the replicas of the node that asks
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Standing(
         String node,
         String clusterId,
-        int generation,
+        int generation, boolean isSettled,
         List<String> voters,
         @Nullable UUID storeId,
         long boot,

@@ -38,7 +38,7 @@ class ComebackTest {
     }
 
     private static Standing cluster(int generation, Copy... copies) {
-        return new Standing("a", "id", generation, List.of("a"), STORE, 5, List.of(copies), List.of());
+        return new Standing("a", "id", generation, true, List.of("a"), STORE, 5, List.of(copies), List.of());
     }
 
     private Path log(int generation, String mark) throws IOException {
