@@ -178,7 +178,11 @@ final class ClusterEntry {
     private void awaitMajorityFor(Renaming order, Roster roster) throws IOException {
         int size = roster.members().size();
         OtherSide others = new OtherSide(config, clock, randomness);
-        while (size > 1 && others.ask(roster, Set.of(order.from()), answer -> false).join().size() <= size / 2) {
+        while (size > 1
+                && others.ask(roster, Set.of(order.from()), answer -> false)
+                                .join()
+                                .size()
+                        <= size / 2) {
             pause(List.of("a majority must run without this node to rename it. A start as " + order.from()
                     + " withdraws the order"));
         }

@@ -10,6 +10,7 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,14 +62,16 @@ final class Departure {
      */
     List<QueueName> run(Start start, Duration within) throws IOException, InterruptedException {
         CompletableFuture<?> removed = store.removal().expect().toCompletableFuture();
-        removed.thenRun(() -> ended.completeExceptionally(new IllegalStateException("this node has left")));
+        removed.whenComplete((done, refusal) -> ended.completeExceptionally(
+                Objects.requireNonNullElse(refusal, new IllegalStateException("this node has left"))));
         ended.orTimeout(within.toMillis(), TimeUnit.MILLISECONDS);
         try {
             start.run();
             leave();
         } catch (ExecutionException e) {
-            if (!removed.isDone()) {
-                String why = ended.isDone() ? obstacle : e.getMessage();
+            String why = removed.handle((done, refusal) -> refusal == null ? null : refusal.getMessage())
+                    .getNow(ended.isDone() ? obstacle : String.valueOf(e.getMessage()));
+            if (why != null) {
                 throw new IllegalStateException(
                         "node " + self + " cannot leave its cluster, and keeps its data: " + why
                                 + ", and try again. 'force_reset' deletes the data, whatever is lost by that",

@@ -1,8 +1,5 @@
 package io.leveret.node;
 
-import java.util.Objects;
-import java.util.function.Predicate;
-import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
@@ -12,6 +9,7 @@ import io.leveret.node.cluster.metadata.ForceBoot;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.ForceBootReport.Fate;
 import io.leveret.node.cluster.metadata.ForceBootReport.Line;
+import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.MetadataSettings;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -27,10 +25,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,7 +165,8 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
         if (report != null) {
             members.addAll(store.cluster().addresses().values());
         }
-        CompletableFuture<List<Standing>> answers = others.ask(new Roster(atStart.clusterId(), members), except, isEnough);
+        CompletableFuture<List<Standing>> answers =
+                others.ask(new Roster(atStart.clusterId(), members), except, isEnough);
         asked = answers;
         return answers.join();
     }

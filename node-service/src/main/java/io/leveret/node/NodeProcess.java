@@ -304,8 +304,9 @@ final class NodeProcess implements NodeControl, MemberControl {
 
     private void force(Set<NodeName> forgotten) throws IOException {
         Roster roster = entry.stored().orElseThrow(() -> new IOException("this node has no metadata to continue with"));
-        List<Standing> serving =
-                new OtherSide(config, clock, randomness).ask(roster, Set.of(), any -> true).join();
+        List<Standing> serving = new OtherSide(config, clock, randomness)
+                .ask(roster, Set.of(), any -> true)
+                .join();
         if (!serving.isEmpty()) {
             throw new IOException(serving.get(0).node()
                     + " serves this cluster, which a forced start would split. Start this node with start_app");

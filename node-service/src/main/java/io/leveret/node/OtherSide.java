@@ -1,6 +1,5 @@
 package io.leveret.node;
 
-import java.util.function.Predicate;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +48,11 @@ final class OtherSide {
                 .map(each -> askOne(each, roster.clusterId()))
                 .toList();
         CompletableFuture<List<Standing>> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(done -> asked.stream()
-                        .flatMap(each -> each.join().stream())
-                        
-                        .toList());
-        asked.forEach(each -> each.thenAccept(answer -> answer.filter(isEnough).map(List::of).ifPresent(all::complete)));
+                .thenApply(done ->
+                        asked.stream().flatMap(each -> each.join().stream()).toList());
+
+        asked.forEach(each ->
+                each.thenAccept(answer -> answer.filter(isEnough).map(List::of).ifPresent(all::complete)));
         return all;
     }
 
@@ -60,11 +60,14 @@ final class OtherSide {
         if (greetings == null) {
             greetings = new Greetings(config.secret(), clock, randomness);
         }
-        return greetings.standing(member.control(), config.nodeName()).thenApply(answer -> answer.filter(each -> each.clusterId().equals(clusterId)));
+        return greetings
+                .standing(member.control(), config.nodeName())
+                .thenApply(answer -> answer.filter(each -> each.clusterId().equals(clusterId)));
     }
 
     /** The answer to such a question. */
-    static Standing answer(RatisMetadataStore store, Roster roster, Path metadata, NodeName asking, boolean isSettled) throws IOException {
+    static Standing answer(RatisMetadataStore store, Roster roster, Path metadata, NodeName asking, boolean isSettled)
+            throws IOException {
         if (!store.hasMajority() || store.raftLeader() == null) {
             throw new IOException("this node has no majority");
         }
@@ -73,7 +76,8 @@ final class OtherSide {
         return new Standing(
                 store.localNode().value(),
                 roster.clusterId(),
-                image.generation(), isSettled,
+                image.generation(),
+                isSettled,
                 store.voters().stream().map(NodeName::value).toList(),
                 known == null ? null : known.storeId(),
                 known == null ? 0 : known.boot(),

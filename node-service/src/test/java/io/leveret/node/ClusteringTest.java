@@ -150,7 +150,9 @@ class ClusteringTest extends WholeNodesTest {
         assertThat(witness.store().cluster().isDraining(witness.address.name())).isTrue();
         witness.process.stopBroker();
         witness.process.startBroker();
-        assertThat(witness.store().cluster().isDraining(witness.address.name())).as("a restart ends the maintenance").isFalse();
+        assertThat(witness.store().cluster().isDraining(witness.address.name()))
+                .as("a restart ends the maintenance")
+                .isFalse();
 
         b.process.stopBroker();
         a.expectAll("ha.orders");

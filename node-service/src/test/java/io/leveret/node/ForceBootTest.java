@@ -1,7 +1,5 @@
 package io.leveret.node;
 
-import java.util.stream.Stream;
-import io.leveret.node.cluster.metadata.RatisMetadataStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,8 +10,10 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.RatisMetadataStore;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ForceBootTest extends WholeNodesTest {
@@ -130,6 +130,7 @@ class ForceBootTest extends WholeNodesTest {
         atOnce(NodeProcess::stopBroker, b, c);
         a.process.forceBoot();
         a.process.startBroker();
+        assertThatThrownBy(() -> c.process.reset(false)).hasMessageContainingAll("keeps its data", "force_boot");
         atOnce(NodeProcess::startBroker, b, c);
         assertThat(List.of(b, c)).allMatch(each -> each.store().cluster().generation() == 2);
         expectMerged(a, 4 * MESSAGES);

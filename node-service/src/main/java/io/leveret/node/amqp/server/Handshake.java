@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import java.util.concurrent.CompletionException;
 import io.leveret.model.VhostName;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -14,6 +13,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;

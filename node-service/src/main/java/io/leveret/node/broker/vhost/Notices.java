@@ -1,8 +1,8 @@
 package io.leveret.node.broker.vhost;
 
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.Publisher;
+import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashMap;

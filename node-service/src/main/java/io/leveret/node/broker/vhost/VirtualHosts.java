@@ -1,9 +1,9 @@
 package io.leveret.node.broker.vhost;
 
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublisherKind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record Standing(
         String node,
         String clusterId,
-        int generation, boolean isSettled,
+        int generation,
+        boolean isSettled,
         List<String> voters,
         @Nullable UUID storeId,
         long boot,

@@ -48,7 +48,7 @@ public final class VoterRemoval {
     /**
      * Says that this node starts only to leave, so that it is no fault if the cluster goes on without it.
      *
-     * @return completes when this node is no voter, whoever has removed it
+     * @return completes when this node is no voter, whoever has removed it; fails if a forced start has left it behind
      */
     public CompletionStage<@Nullable Void> expect() {
         isExpected = true;
@@ -124,7 +124,8 @@ public final class VoterRemoval {
                 excluded(FORGOTTEN);
             }
         } else if (isExpected && formation.isLeftBehind()) {
-            removed.complete(null);
+            removed.completeExceptionally(new IllegalStateException(
+                    "another node went on without it after a force_boot. Start it, so that its messages are merged"));
         }
     }
 
