@@ -89,6 +89,10 @@ class FormsTest extends AdminTest {
                 .contains("name=\"configure\" value=\"^mine\"", "name=\"write\" value=\"\"")
                 .doesNotContain("value=\"administrator\" checked");
 
+        client.post("/users", "do=save&name=app&edited=true&tag=impersonator&tag=monitoring");
+        assertThat(sent()).containsSubsequence("monitoring", "impersonator");
+
+        NODE.forget();
         client.post("/users", "do=save&name=app&password=another");
         assertThat(sent()).contains("monitoring", "impersonator");
 

@@ -14,6 +14,7 @@ import io.leveret.model.control.UserDeclaration;
 import io.leveret.model.view.PermissionView;
 import io.leveret.model.view.TopicPermissionView;
 import io.leveret.model.view.UserView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -131,9 +132,12 @@ class UserPages {
         return password.isEmpty() ? saved + " The user has no password, and cannot log in with one." : saved;
     }
 
-    /** Only a form that has shown the user's tags can take one away. */
+    /** Only a form that has shown the user's tags can take one away. They keep their order, or sessions would end. */
     private static List<String> tags(@Nullable UserView present, Map<String, String> fields, List<String> ticked) {
-        List<String> kept = present == null || fields.containsKey("edited") ? List.of() : present.tags();
+        List<String> kept = new ArrayList<>(present == null ? List.of() : present.tags());
+        if (fields.containsKey("edited")) {
+            kept.retainAll(ticked);
+        }
         List<String> typed = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
         return Stream.of(kept, ticked, typed)
                 .flatMap(List::stream)

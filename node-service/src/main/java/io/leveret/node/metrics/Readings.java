@@ -20,7 +20,7 @@ final class Readings {
 
     private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long SWEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** Takes about 60 MB. */
+    /** Takes about 65 MB, and 115 MB when all of them change. */
     private static final int FIGURES_MAX = 500_000;
     /** Takes about 24 MB, with those that are watched. */
     private static final int CHANGES_MAX = 1_400_000;
