@@ -262,6 +262,16 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only IncidentPagesIT, which no other build runs: CONTRIBUTING.md. -->
+      <id>incident</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>IncidentPagesIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only UpgradeIT, which no other build runs: docs/upgrading.md. -->
       <id>upgrade</id>
       <properties>

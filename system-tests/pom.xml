@@ -67,6 +67,8 @@
             <!-- The profile "containers" runs these. -->
             <exclude>**/ContainersIT.java</exclude>
             <exclude>**/DebianIT.java</exclude>
+            <!-- The profile "incident" runs it. -->
+            <exclude>**/IncidentPagesIT.java</exclude>
             <!-- The profile "upgrade" runs it. -->
             <exclude>**/UpgradeIT.java</exclude>
           </excludes>

@@ -76,13 +76,13 @@ class BrowserTest extends AdminTest {
         browser.findElement(By.linkText("Admin")).click();
         await().until(ExpectedConditions.titleIs("Policies · Leveret"));
         button("Two copies").click();
-        await().until(ExpectedConditions.presenceOfElementLocated(By.id("e-v3")));
+        await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=ha-mode]")));
         browser.findElement(By.id("e-name")).sendKeys("two-copies");
         browser.findElement(By.id("e-pat")).sendKeys("^orders");
         // The preview updates while the form is being filled in.
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("policy-preview"), "leader moves"));
         picture("policies-preview");
-        button("Save policy").click();
+        button("Add policy").click();
         // Only the page with the confirmation has this button, so waiting for it also waits for running requests.
         WebElement confirm =
                 await().until(ExpectedConditions.elementToBeClickable(By.cssSelector("button[value=confirm]")));
@@ -106,9 +106,9 @@ class BrowserTest extends AdminTest {
         browser.findElement(By.id("e-name")).sendKeys("bad");
         browser.findElement(By.id("e-pat")).sendKeys("^(orders");
         button("HA mode").click();
-        await().until(ExpectedConditions.presenceOfElementLocated(By.id("e-v2")));
+        await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=ha-mode]")));
         browser.findElement(By.id("e-v1")).sendKeys("most");
-        button("Save policy").click();
+        button("Add policy").click();
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector(".banner.bad"), "2 things"));
         assertThat(browser.findElement(By.id("e-pat")).getDomProperty("value")).isEqualTo("^(orders");
         assertThat(browser.findElement(By.id("e-pat")).getDomAttribute("aria-invalid"))

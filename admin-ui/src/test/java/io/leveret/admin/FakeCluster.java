@@ -153,6 +153,7 @@ public final class FakeCluster {
                         1,
                         2_100_000_000L,
                         0,
+                        0,
                         List.of(new PolicyTie("ttl", 10, 1, "new")),
                         List.of(new PolicyPreview.QueueChange(
                                 "orders.new",

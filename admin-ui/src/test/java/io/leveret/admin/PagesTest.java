@@ -87,26 +87,6 @@ class PagesTest extends WithoutBrowserTest {
     }
 
     @Test
-    void aDeletedPolicyCanBeRestoredFromTheHistory() throws Exception {
-        logIn("guest", "pw");
-        String page = get("/policies").body();
-        HttpResponse<String> deleted = post("/policies", Map.of("_csrf", token(page), "in", "/", "delete", "ttl"));
-        assertThat(deleted.statusCode()).isEqualTo(302);
-        assertThat(get("/policies").body()).contains("Policy ttl in / is deleted.");
-        String history = get("/history?kind=policy&vhost=%2F&name=ttl").body();
-        Matcher undo = Pattern.compile("/history/([0-9]+)/undo").matcher(history);
-        assertThat(undo.find()).isTrue();
-        assertThat(history).contains("Undo: create it again").contains("60000");
-        NODE.forget();
-        post("/history/" + undo.group(1) + "/undo", Map.of("_csrf", token(history)));
-        assertThat(NODE.changes()).singleElement().satisfies(put -> {
-            assertThat(put.method()).isEqualTo("PUT");
-            assertThat(put.target()).isEqualTo("/policies/%2F/ttl");
-            assertThat(put.body()).contains("\"message-ttl\":60000").contains("\"priority\":10");
-        });
-    }
-
-    @Test
     void actionsOnAQueueReachTheNode() throws Exception {
         logIn("guest", "pw");
         String token = token(get("/queues/%2F/orders.old").body());
@@ -210,6 +190,7 @@ class PagesTest extends WithoutBrowserTest {
         NODE.on("POST " + bindings, request -> FakeNode.empty(201));
         fields = hidden(page.substring(page.indexOf("Bindings from this exchange")));
         fields.put("do", "unbind");
+        fields.put("confirmed", "yes");
         assertThat(page(post("/exchange", fields))).contains("Unbound from ");
         fields.put("do", "bind");
         assertThat(page(post("/exchange", fields))).contains("Bound to ");

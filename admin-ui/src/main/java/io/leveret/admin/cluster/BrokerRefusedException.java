@@ -9,12 +9,14 @@ public final class BrokerRefusedException extends RuntimeException {
     private final int status;
     private final transient ApiError error;
     private final String body;
+    private final String path;
 
-    public BrokerRefusedException(int status, ApiError error, String body) {
+    public BrokerRefusedException(int status, ApiError error, String body, String path) {
         super(error.reason());
         this.status = status;
         this.error = error;
         this.body = body;
+        this.path = path;
     }
 
     public int status() {
@@ -28,5 +30,10 @@ public final class BrokerRefusedException extends RuntimeException {
     /** The body of the node's answer; empty when there was none. */
     public String body() {
         return body;
+    }
+
+    /** The path that was asked for, as in the request line: {@code /control/queues/%2F/orders}. */
+    public String path() {
+        return path;
     }
 }

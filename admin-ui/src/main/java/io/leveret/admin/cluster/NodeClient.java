@@ -220,7 +220,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             return answer;
         }
         refuseWrongSecret(answer);
-        throw new BrokerRefusedException(answer.statusCode(), error(answer), text(answer));
+        throw new BrokerRefusedException(
+                answer.statusCode(), error(answer), text(answer), answer.uri().getRawPath());
     }
 
     private void refuseWrongSecret(HttpResponse<byte[]> answer) {

@@ -9,12 +9,14 @@ import io.leveret.admin.web.ColumnChoice;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TableList;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -49,12 +51,20 @@ class ConnectionPages {
     String close(
             @RequestParam String close,
             @RequestParam(defaultValue = "") String reason,
+            @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
         ConnectionView connection = queries.get(ControlPath.of("connections", close), ConnectionView.class);
         if (!connection.user().equals(frame.user().name())) {
             NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
         }
+        Question.of(
+                        "Close connection " + close + " of " + connection.user() + "?",
+                        "Its exclusive queues are deleted with their messages, and so are auto-delete queues that lose "
+                                + "their last consumer. Other unacked messages go back to their queues.",
+                        "Close connection",
+                        "/connections")
+                .askUnlessConfirmed(fields);
         String told = reason.isBlank() ? "Closed by " + frame.user().name() : reason;
         try {
             commands.apply(ConnectionMutations.close(connection, told));

@@ -16,6 +16,7 @@ import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.PageQuery;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TableList;
 import io.leveret.admin.web.TypedForm;
 import io.leveret.admin.web.Words;
@@ -164,6 +165,7 @@ class ExchangePage {
 
     private void unbind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
+        Question.beforeUnbinding(name, destination, Paths.exchange(in, name)).askUnlessConfirmed(fields);
         commands.apply(BindingMutations.unbind(in, name, letter(fields), destination, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }

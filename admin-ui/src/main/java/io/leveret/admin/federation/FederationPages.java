@@ -9,6 +9,7 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.Question;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.model.view.ParameterView;
 import java.util.LinkedHashMap;
@@ -64,6 +65,13 @@ class FederationPages {
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
+                    Question.of(
+                                    "Delete upstream " + name + " in " + vhost + "?",
+                                    "All its links end. Messages that wait there for federated exchanges are deleted, "
+                                            + "unless resource-cleanup-mode is never.",
+                                    "Delete upstream",
+                                    "/federation")
+                            .askUnlessConfirmed(fields);
                     commands.apply(FederationMutations.delete(vhost, name));
                     flash.addFlashAttribute("done", "The upstream " + name + " is deleted.");
                 }

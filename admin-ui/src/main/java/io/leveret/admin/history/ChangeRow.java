@@ -3,6 +3,7 @@ package io.leveret.admin.history;
 import io.leveret.admin.web.Json;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Refusals;
 import io.leveret.admin.web.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ public record ChangeRow(Change change) {
     }
 
     public String reason() {
-        return Secrets.hiddenIn(Objects.requireNonNullElse(change.reason(), ""));
+        return Refusals.inWords(Secrets.hiddenIn(Objects.requireNonNullElse(change.reason(), "")));
     }
 
     public String objectLink() {
@@ -57,10 +58,16 @@ public record ChangeRow(Change change) {
 
     /** Only policies can be restored. Other objects have messages or passwords, which the history does not store. */
     public boolean mayRollBack() {
-        return isDone()
-                && POLICIES.contains(change.kind())
-                && change.id() != null
-                && !differences().isEmpty();
+        return isDone() && POLICIES.contains(change.kind()) && !differences().isEmpty();
+    }
+
+    /** The policy before this change. */
+    public PolicyVersion earlier() {
+        return new PolicyVersion(
+                change.kind().equals("policy") ? "policies" : "operator-policies",
+                change.vhost(),
+                change.name(),
+                Objects.requireNonNullElse(change.before(), ""));
     }
 
     public String rollBackText() {

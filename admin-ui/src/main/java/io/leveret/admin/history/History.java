@@ -1,12 +1,15 @@
 package io.leveret.admin.history;
 
+import io.leveret.admin.web.Deletions;
 import java.util.List;
+import java.util.Optional;
+import org.springframework.dao.DataAccessException;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Component;
 
 /** Reads the recorded changes, for the pages. */
 @Component
-public class History {
+public class History implements Deletions {
     private final Changes changes;
 
     History(Changes changes) {
@@ -25,5 +28,18 @@ public class History {
         return changes.findByKindAndVhostAndNameOrderByIdDesc(kind, vhost, name, Limit.of(count)).stream()
                 .map(ChangeRow::new)
                 .toList();
+    }
+
+    @Override
+    public Optional<String> lastDeletion(String kind, String vhost, String name) {
+        try {
+            return of(kind, vhost, name, 1).stream()
+                    .filter(row -> row.isDone() && row.change().verb().equals("delete"))
+                    .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".")
+                    .findFirst();
+        } catch (DataAccessException broken) {
+            // The page says what is missing all the same.
+            return Optional.empty();
+        }
     }
 }

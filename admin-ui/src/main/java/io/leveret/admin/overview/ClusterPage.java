@@ -16,6 +16,7 @@ import io.leveret.admin.web.ListedQueue;
 import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.PageQuery;
+import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TableList;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.NodeView;
@@ -97,7 +98,7 @@ class ClusterPage {
                             "done", "Rebalancing has started. The table below shows where the leaders are.");
                 }
                 case "name" -> rename(fields.getOrDefault("name", "").strip(), flash);
-                case "forget" -> forget(fields.getOrDefault("node", ""), flash);
+                case "forget" -> forget(fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no such action.");
             }
         } catch (BrokerRefusedException refused) {
@@ -115,7 +116,15 @@ class ClusterPage {
         flash.addFlashAttribute("done", "The name of the cluster is " + name + ".");
     }
 
-    private void forget(String node, RedirectAttributes flash) {
+    private void forget(Map<String, String> fields, RedirectAttributes flash) {
+        String node = fields.getOrDefault("node", "");
+        Question.of(
+                        "Forget node " + node + "?",
+                        "The cluster gives up its vote and all its copies of queues. It can only return as a new, "
+                                + "empty node. If its disk is intact, start it instead.",
+                        "Forget node",
+                        "/cluster")
+                .askUnlessConfirmed(fields);
         commands.apply(Mutation.delete("node", "", node, ControlPath.of("nodes", node)));
         flash.addFlashAttribute("done", "Node " + node + " is removed from the cluster.");
     }

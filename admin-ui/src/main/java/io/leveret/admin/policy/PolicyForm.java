@@ -2,10 +2,13 @@ package io.leveret.admin.policy;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.DefinitionRow;
+import io.leveret.admin.web.Refusals;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
+import io.leveret.model.definition.Terms;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +44,9 @@ public record PolicyForm(
         faults = List.copyOf(faults);
     }
 
-    static PolicyForm empty(String vhost) {
-        return new PolicyForm(vhost, "", "", "queues", "0", List.of(blank()), List.of());
+    /** Guides fill in up to three lines, one after the other. */
+    static PolicyForm empty(String vhost, String applyTo) {
+        return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blank(), blank(), blank()), List.of());
     }
 
     static PolicyForm of(PolicyView policy) {
@@ -132,7 +136,8 @@ public record PolicyForm(
         if (name.isBlank()) {
             found.add(new Fault(NAME_FIELD, "Name: a policy needs a name."));
         }
-        PolicyValidation.checkPattern(pattern).ifPresent(fault -> found.add(new Fault(PATTERN_FIELD, fault)));
+        PolicyValidation.checkPattern(pattern)
+                .ifPresent(fault -> found.add(new Fault(PATTERN_FIELD, Refusals.inWords(fault))));
         if (!priority.matches("-?[0-9]{1,9}")) {
             found.add(new Fault(PRIORITY_FIELD, "Priority: must be a whole number."));
         }
@@ -153,9 +158,7 @@ public record PolicyForm(
     /** The form with an error that only the cluster could find. */
     PolicyForm refused(BrokerRefusedException refused) {
         List<Fault> all = new ArrayList<>(faults);
-        all.add(new Fault(
-                FIRST_VALUE_FIELD,
-                refused.error().reason().replace("Validation failed\n\n", "").strip()));
+        all.add(new Fault(FIRST_VALUE_FIELD, Refusals.inWords(refused.error().reason())));
         return new PolicyForm(vhost, name, pattern, applyTo, priority, rows, all);
     }
 
@@ -229,8 +232,22 @@ public record PolicyForm(
             best = !row.isEmpty() && sentence.contains(row.value()) ? i + 1 : best;
         }
         int number = Math.max(best, 1);
-        rows.set(number - 1, rows.get(number - 1).withError(sentence));
-        found.add(new Fault("e-v" + number, sentence));
+        String words = Refusals.inWords(sentence) + typeHint(sentence, rows);
+        rows.set(number - 1, rows.get(number - 1).withError(words));
+        found.add(new Fault("e-v" + number, words));
+    }
+
+    /** The commonest mistake is a number or a list that was left a String. */
+    private static String typeHint(String sentence, List<DefinitionRow> rows) {
+        Map<String, String> values = new HashMap<>();
+        rows.forEach(row -> values.put(row.key(), row.value()));
+        for (DefinitionRow row : rows) {
+            DefinitionRow.Type needed = PolicyHints.typeOf(row.key(), values);
+            if (row.type() != needed && sentence.contains(Terms.of(row.value()))) {
+                return ". Set the type of " + row.key() + " to " + needed.word() + ".";
+            }
+        }
+        return "";
     }
 
     private PolicyForm withRows(List<DefinitionRow> changed) {

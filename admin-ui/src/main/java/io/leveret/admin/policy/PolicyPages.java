@@ -12,6 +12,7 @@ import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Refusals;
 import io.leveret.admin.web.TableList;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
@@ -30,7 +31,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Policies and Admin &gt; Operator policies. Operator policies have fewer keys and no preview. */
+/** Admin &gt; Policies and Admin &gt; Operator policies. Operator policies have fewer keys. */
 @Page
 class PolicyPages {
     private static final String KINDS = "{path:policies|operator-policies}";
@@ -54,10 +55,12 @@ class PolicyPages {
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final PolicyDeletion deletion;
 
     PolicyPages(BrokerQueries queries, BrokerCommands commands) {
         this.queries = queries;
         this.commands = commands;
+        this.deletion = new PolicyDeletion(queries, commands);
     }
 
     @GetMapping("/" + KINDS)
@@ -68,7 +71,8 @@ class PolicyPages {
             @ModelAttribute("frame") Frame frame,
             HttpServletRequest request,
             Model model) {
-        PolicyForm form = PolicyForm.empty(frame.vhost().isEmpty() ? "/" : frame.vhost());
+        PolicyForm form = PolicyForm.empty(
+                frame.vhost().isEmpty() ? "/" : frame.vhost(), path.equals(POLICIES) ? "all" : "queues");
         if (!edit.isEmpty()) {
             NoAccessException.unlessVisible(frame.user(), in);
             form = PolicyForm.of(queries.get(ControlPath.of(path, in, edit), PolicyView.class));
@@ -88,7 +92,12 @@ class PolicyPages {
         PolicyForm form = PolicyForm.of(fields);
         unlessAllowed(path, frame.user(), form.vhost());
         if (fields.containsKey("delete")) {
-            return delete(path, form.vhost(), fields.getOrDefault("delete", ""), flash);
+            deletion.delete(target(path, form, fields.getOrDefault("delete", "")), fields, flash);
+            return "redirect:/" + path;
+        }
+        if (fields.containsKey("restore")) {
+            deletion.restore(target(path, form, fields.getOrDefault("restore", "")), fields, flash);
+            return "redirect:/" + path;
         }
         if (fields.containsKey("add")) {
             form = form.add(fields.getOrDefault("add", ""));
@@ -133,17 +142,6 @@ class PolicyPages {
         return "redirect:/" + path;
     }
 
-    private String delete(String path, String vhost, String name, RedirectAttributes flash) {
-        try {
-            commands.apply(Mutation.delete(kind(path), vhost, name, ControlPath.of(path, vhost, name)));
-            flash.addFlashAttribute("done", "Policy " + name + " in " + vhost + " is deleted.");
-            flash.addFlashAttribute("doneLink", Paths.history(kind(path), vhost, name));
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
-        }
-        return "redirect:/" + path;
-    }
-
     /** The form and the preview beside the list. */
     private record Shown(String path, PolicyForm form, Preview preview) {}
 
@@ -158,6 +156,11 @@ class PolicyPages {
         model.addAttribute("isOperator", isOperator);
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("form", shown.form());
+        model.addAttribute(
+                "exists",
+                rows.stream()
+                        .anyMatch(row -> row.name().equals(shown.form().name())
+                                && row.policy().vhost().equals(shown.form().vhost())));
         model.addAttribute("preview", shown.preview());
         model.addAttribute("groups", PolicyHints.groups(isOperator));
         model.addAttribute("keys", PolicyHints.keys(isOperator));
@@ -167,25 +170,21 @@ class PolicyPages {
     }
 
     private Preview preview(String path, PolicyForm form) {
-        if (!path.equals(POLICIES)) {
-            return Preview.note(
-                    "An operator policy limits the values of policies and queue arguments. It moves no queue.");
-        }
         if (form.isUntouched()) {
             return Preview.note("Fill in the form to see a preview.");
         }
-        if (form.checked(false).isFaulty()) {
-            return Preview.note(
-                    "Not complete yet: " + form.checked(false).faults().get(0).sentence());
+        PolicyForm checked = form.checked(!path.equals(POLICIES));
+        if (checked.isFaulty()) {
+            return Preview.note("Not complete yet: " + checked.faults().get(0).sentence());
         }
         Map<String, Object> question = new LinkedHashMap<>(form.body());
         question.put("vhost", form.vhost());
         question.put("name", form.name());
         try {
-            return Preview.of(
-                    queries.ask(ControlPath.of(POLICIES, "preview"), question, PolicyPreview.class), form.name());
+            return Preview.of(queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class), form.name());
         } catch (BrokerRefusedException refused) {
-            return Preview.note(refused.error().reason());
+            return Preview.note(
+                    "No preview: " + Refusals.inWords(refused.error().reason()));
         }
     }
 
@@ -215,6 +214,10 @@ class PolicyPages {
         } else {
             NoAccessException.unless(user, Tag.ADMINISTRATOR);
         }
+    }
+
+    private static PolicyDeletion.Target target(String path, PolicyForm form, String name) {
+        return new PolicyDeletion.Target(path, kind(path), form.vhost(), name);
     }
 
     private static String kind(String path) {

@@ -18,6 +18,9 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
 
     private static final int QUEUES_SHOWN = 20;
 
+    /** Copying so little takes seconds and loses nothing, so a first mirroring policy takes one click, as guides say. */
+    private static final long UNASKED_BYTES_MAX = 100_000_000;
+
     static Preview note(String note) {
         return new Preview(List.of(), List.of(), List.of(), note, "");
     }
@@ -42,7 +45,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         return new Preview(lines, pills(preview, name), queues(preview), "", confirmation(preview));
     }
 
-    /** Whether saving moves leaders, copies data or drops mirrors, so that the page asks for a confirmation. */
+    /** Whether saving moves leaders, copies much or drops something, so that the page asks for a confirmation. */
     boolean isFelt() {
         return !confirmation.isEmpty();
     }
@@ -56,22 +59,33 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                                 + Words.count(tie.queues(), "queue") + ". " + tie.applies()
                                 + " would apply: its name sorts first."
                                 + (tie.applies().equals(name) ? "" : " Give it another priority."))));
-        pills.add(
-                preview.lessSafe() == 0
-                        ? Pill.of("ok", "No queue is less safe on the way")
-                        : Pill.of(
-                                "warn", Words.count(preview.lessSafe(), "queue") + " would have fewer copies in sync"));
+        losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
+        if (preview.lessSafe() == 0) {
+            pills.add(Pill.of("ok", "No queue is less safe on the way"));
+        }
         return pills;
     }
 
-    private static List<String> queues(PolicyPreview preview) {
+    /** What queues would lose. */
+    static List<String> losses(PolicyPreview preview) {
+        List<String> losses = new ArrayList<>();
+        if (preview.lessSafe() > 0) {
+            losses.add(Words.count(preview.lessSafe(), "queue") + " would have fewer copies in sync");
+        }
+        if (preview.limited() > 0) {
+            losses.add(Words.count(preview.limited(), "queue") + " may lose messages to a limit of length or time");
+        }
+        return losses;
+    }
+
+    static List<String> queues(PolicyPreview preview) {
         List<String> queues = new ArrayList<>();
         preview.queues().stream()
                 .limit(QUEUES_SHOWN)
                 .forEach(change ->
                         queues.add(change.name() + ": " + nodes(change.before()) + " → " + nodes(change.after())));
         if (preview.queues().size() > QUEUES_SHOWN) {
-            queues.add("… and " + (preview.queues().size() - QUEUES_SHOWN) + " more");
+            queues.add("… and more");
         }
         return queues;
     }
@@ -83,6 +97,15 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
     }
 
     private static String confirmation(PolicyPreview preview) {
+        boolean isFelt = preview.leadersMoved() > 0
+                || preview.mirrorsDropped() > 0
+                || preview.limited() > 0
+                || preview.bytesToCopy() > UNASKED_BYTES_MAX;
+        return isFelt ? "Save" + costs(preview) : "";
+    }
+
+    /** The end of a button's text: ", move 1 leader, drop 2 mirrors". */
+    static String costs(PolicyPreview preview) {
         List<String> parts = new ArrayList<>();
         if (preview.leadersMoved() > 0) {
             parts.add("move " + Words.count(preview.leadersMoved(), "leader"));
@@ -93,6 +116,9 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         if (preview.mirrorsDropped() > 0) {
             parts.add("drop " + Words.count(preview.mirrorsDropped(), "mirror"));
         }
-        return parts.isEmpty() ? "" : "Save, " + String.join(", ", parts);
+        if (preview.limited() > 0) {
+            parts.add("risk messages of " + Words.count(preview.limited(), "queue"));
+        }
+        return parts.isEmpty() ? "" : ", " + String.join(", ", parts);
     }
 }

@@ -17,6 +17,7 @@ import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.ObjectCharts;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TypedForm;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
@@ -174,6 +175,7 @@ class QueuePage {
 
     private void unbind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
+        Question.beforeUnbinding(source, name, Paths.queue(in, name)).askUnlessConfirmed(fields);
         commands.apply(BindingMutations.unbind(in, source, "q", name, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + source + ".");
     }

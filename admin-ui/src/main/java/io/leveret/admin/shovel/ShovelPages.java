@@ -10,6 +10,7 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.Question;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.ShovelView;
@@ -70,6 +71,13 @@ class ShovelPages {
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
+                    Question.of(
+                                    "Delete shovel " + name + " in " + vhost + "?",
+                                    "It moves no more messages, and History does not keep the passwords of its URIs. "
+                                            + "To stop it for a while, pause it.",
+                                    "Delete shovel",
+                                    "/shovels")
+                            .askUnlessConfirmed(fields);
                     commands.apply(ShovelMutations.delete(vhost, name));
                     done(flash, name, "is deleted");
                 }

@@ -8,6 +8,7 @@ import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.Page;
+import io.leveret.admin.web.Question;
 import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.control.UserDeclaration;
@@ -82,28 +83,17 @@ class UserPages {
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "save" -> flash.addFlashAttribute("done", save(name, fields, tags));
-                case "delete" -> {
-                    commands.apply(UserMutations.delete(name));
-                    flash.addFlashAttribute("done", "User " + name + " is deleted.");
-                }
+                case "delete" -> delete(name, fields, flash);
                 case "permit" -> {
                     permit(name, fields);
                     flash.addFlashAttribute("done", "The permission of " + name + " is set.");
                 }
-                case "revoke" -> {
-                    String in = fields.getOrDefault("in", "");
-                    commands.apply(UserMutations.revoke(in, name));
-                    flash.addFlashAttribute("done", "The permission of " + name + " in " + in + " is deleted.");
-                }
+                case "revoke" -> revoke(name, fields, flash);
                 case "permit-topic" -> {
                     permitTopic(name, fields);
                     flash.addFlashAttribute("done", "The topic permission of " + name + " is set.");
                 }
-                case "revoke-topic" -> {
-                    String in = fields.getOrDefault("in", "");
-                    commands.apply(UserMutations.revokeTopics(in, name));
-                    flash.addFlashAttribute("done", "The topic permissions of " + name + " in " + in + " are deleted.");
-                }
+                case "revoke-topic" -> revokeTopics(name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no such action.");
             }
         } catch (BrokerRefusedException refused) {
@@ -161,5 +151,40 @@ class UserPages {
                 fields.getOrDefault("write", ""),
                 fields.getOrDefault("read", ""));
         commands.apply(UserMutations.permit(in, name, declaration));
+    }
+
+    private void delete(String name, Map<String, String> fields, RedirectAttributes flash) {
+        Question.of(
+                        "Delete user " + name + "?",
+                        "The user’s password and permissions are deleted, and cannot be restored.",
+                        "Delete user",
+                        "/users")
+                .askUnlessConfirmed(fields);
+        commands.apply(UserMutations.delete(name));
+        flash.addFlashAttribute("done", "User " + name + " is deleted.");
+    }
+
+    private void revoke(String name, Map<String, String> fields, RedirectAttributes flash) {
+        String in = fields.getOrDefault("in", "");
+        Question.of(
+                        "Clear the permission of " + name + " in " + in + "?",
+                        "The user’s clients can no longer use this virtual host.",
+                        "Clear permission",
+                        "/users")
+                .askUnlessConfirmed(fields);
+        commands.apply(UserMutations.revoke(in, name));
+        flash.addFlashAttribute("done", "The permission of " + name + " in " + in + " is deleted.");
+    }
+
+    private void revokeTopics(String name, Map<String, String> fields, RedirectAttributes flash) {
+        String in = fields.getOrDefault("in", "");
+        Question.of(
+                        "Clear all topic permissions of " + name + " in " + in + "?",
+                        "The user may then use every routing key, at all topic exchanges there.",
+                        "Clear topic permissions",
+                        "/users")
+                .askUnlessConfirmed(fields);
+        commands.apply(UserMutations.revokeTopics(in, name));
+        flash.addFlashAttribute("done", "The topic permissions of " + name + " in " + in + " are deleted.");
     }
 }

@@ -3,21 +3,45 @@ package io.leveret.admin.web;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.servlet.ModelAndView;
 
-/** Shows an error page when a page or a change fails. */
+/** Shows an error page when a page or a change fails, and the {@link Question} that holds up a change. */
 @ControllerAdvice(annotations = Page.class)
 class PageErrors {
+    private final Deletions deletions;
+
+    PageErrors(Deletions deletions) {
+        this.deletions = deletions;
+    }
+
+    @ExceptionHandler
+    ModelAndView ask(Question.UnansweredException open, HttpServletRequest request) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        request.getParameterMap().forEach((name, values) -> fields.put(name, values[0]));
+        fields.remove("_csrf");
+        return new ModelAndView(
+                "question", Map.of("question", open.question(), "fields", fields, "action", request.getRequestURI()));
+    }
+
     @ExceptionHandler
     ModelAndView unavailable(BrokerUnavailableException unavailable) {
+        if (String.valueOf(unavailable.getMessage()).contains("has no majority")) {
+            return page(
+                    503,
+                    "The cluster has no majority",
+                    "Nothing was changed. Start the nodes that the overview shows as down, and try again.");
+        }
         return page(
                 503,
                 "No node answers",
-                "Nothing can be shown or changed until a node answers. " + unavailable.getMessage() + ".");
+                "Nothing can be shown or changed, because " + unavailable.getMessage()
+                        + ". Start the nodes, or check LEVERET_NODES and the secret of the admin.");
     }
 
     @ExceptionHandler
@@ -31,8 +55,15 @@ class PageErrors {
 
     @ExceptionHandler
     ModelAndView refused(BrokerRefusedException refused) {
-        String title = refused.status() == 404 ? "This object does not exist" : "The cluster refused the request";
-        return page(refused.status(), title, refused.error().reason());
+        MissingObject missing = refused.status() == 404 ? MissingObject.at(refused.path()) : null;
+        if (missing != null) {
+            return page(404, missing.title(), missing.explanation(deletions))
+                    .addObject("list", missing.kind().list());
+        }
+        return page(
+                refused.status(),
+                "The cluster refused the request",
+                Refusals.inWords(refused.error().reason()));
     }
 
     @ExceptionHandler

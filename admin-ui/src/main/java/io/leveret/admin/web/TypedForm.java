@@ -32,7 +32,7 @@ public record TypedForm(String name, Map<String, String> fields, String field, S
 
     /** The form with a fault that the cluster has found. */
     public TypedForm refused(BrokerRefusedException refused) {
-        return new TypedForm(name, fields, "", refused.error().reason());
+        return new TypedForm(name, fields, "", Refusals.inWords(refused.error().reason()));
     }
 
     /** Hands the form to the next page. */

@@ -94,7 +94,8 @@ class PolicyFormTest {
                 .containsExactly("e-name", "e-pat", "e-prio", "e-v1");
         assertThat(form.fault("e-pat")).contains("missing )");
         assertThat(form.fault("e-v1")).contains("ha-mode=\"exactly\" takes an integer");
-        assertThat(form.rows().get(0).error()).contains("takes an integer");
+        assertThat(form.rows().get(0).error())
+                .endsWith("takes an integer, “two” given. Set the type of ha-params to Number.");
         assertThat(form.rows().get(1).value()).isEqualTo("two");
     }
 

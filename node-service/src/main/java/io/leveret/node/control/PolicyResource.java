@@ -1,9 +1,6 @@
 package io.leveret.node.control;
 
-import io.leveret.model.NodeName;
-import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
-import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
@@ -11,29 +8,20 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.PolicyView;
-import io.leveret.model.view.QueueFigures;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.control.ClusterView.Selection;
-import io.leveret.node.metrics.NodeReport.Part;
-import io.leveret.node.metrics.QueueReport;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import tools.jackson.databind.JsonNode;
 
 /** Policies and operator policies: lists, changes, their current effect, and a preview of a change. */
 final class PolicyResource {
-    private static final int QUEUES_SHOWN_MAX = 100;
-
     private final Resources resources;
 
     PolicyResource(Resources resources) {
@@ -41,7 +29,7 @@ final class PolicyResource {
     }
 
     void addTo(Routes routes) {
-        routes.add("GET", "policies/usage", this::usage).add("POST", "policies/preview", this::preview);
+        routes.add("GET", "policies/usage", this::usage);
         addKind(routes, "policies", DefinitionsImage::policies, false);
         addKind(routes, "operator-policies", DefinitionsImage::operatorPolicies, true);
     }
@@ -74,7 +62,9 @@ final class PolicyResource {
                                         .toList()))
                 .add("GET", path + "/{}/{}", request -> one(request, all))
                 .add("PUT", path + "/{}/{}", request -> put(request, isOperator))
-                .add("DELETE", path + "/{}/{}", request -> delete(request, isOperator));
+                .add("DELETE", path + "/{}/{}", request -> resources.put(request, deleting(request, isOperator)))
+                .add("POST", path + "/preview", request -> preview(request, isOperator))
+                .add("GET", path + "/{}/{}/deletion", request -> previewDeletion(request, isOperator));
     }
 
     static PolicyView view(PolicyDefinition policy) {
@@ -104,19 +94,17 @@ final class PolicyResource {
             throw ControlRefusal.noVhost();
         }
         PolicyDefinition policy = definition(vhost, request.part(1), request.json(), isOperator);
-        return resources.put(
-                request,
-                isOperator ? new DefinitionChange.PutOperatorPolicy(policy) : new DefinitionChange.PutPolicy(policy));
+        return resources.put(request, saving(policy, isOperator));
     }
 
-    private Answer delete(ControlRequest request, boolean isOperator) {
-        VhostName vhost = request.vhost(0);
-        String name = request.part(1);
-        return resources.put(
-                request,
-                isOperator
-                        ? new DefinitionChange.DeleteOperatorPolicy(vhost, name)
-                        : new DefinitionChange.DeletePolicy(vhost, name));
+    private static DefinitionChange saving(PolicyDefinition policy, boolean isOperator) {
+        return isOperator ? new DefinitionChange.PutOperatorPolicy(policy) : new DefinitionChange.PutPolicy(policy);
+    }
+
+    private static DefinitionChange deleting(ControlRequest request, boolean isOperator) {
+        return isOperator
+                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(0), request.part(1))
+                : new DefinitionChange.DeletePolicy(request.vhost(0), request.part(1));
     }
 
     /** A valid policy from a request or a definitions file. An invalid one is refused. */
@@ -195,116 +183,54 @@ final class PolicyResource {
                 policies.values(), image.operatorPolicies(vhost).values());
     }
 
-    private Answer preview(ControlRequest request) {
+    private Answer preview(ControlRequest request, boolean isOperator) {
         VhostName vhost = new VhostName(request.required("vhost").asString(""));
-        PolicyDefinition policy = definition(vhost, request.required("name").asString(""), request.json(), false);
-        ClusterView cluster = resources.cluster();
-        ClusterImage image = cluster.image();
-        if (image.definitions().vhost(vhost) == null) {
+        PolicyDefinition policy = definition(vhost, request.required("name").asString(""), request.json(), isOperator);
+        ClusterImage before = resources.cluster().image();
+        if (before.definitions().vhost(vhost) == null) {
             throw ControlRefusal.noVhost();
         }
-        Map<String, PolicyDefinition> changed =
-                new HashMap<>(image.definitions().policies(vhost));
-        changed.put(policy.name(), policy);
-        PolicyMatcher matcher = matcher(image.definitions(), vhost, changed);
-        PolicyUse use =
-                PolicyUse.of(policy, matcher, image.definitions().queues(vhost).values());
-        Map<QueueName, Long> bytes = bytes(cluster, vhost);
-        Preview preview = new Preview(changed(image, policy), cluster.scope().planner());
-        use.appliedTo().forEach(queue -> preview.add(queue, matcher, bytes.getOrDefault(queue.name(), 0L)));
-        return Answer.of(preview.answer(use));
+        ClusterImage after = changed(before, saving(policy, isOperator));
+        return Answer.of(
+                PolicyEffects.of(resources.cluster(), before, after, usage(after.definitions(), policy, isOperator)));
     }
 
-    private static ClusterImage changed(ClusterImage image, PolicyDefinition policy) {
-        return image.apply(image.index() + 1, new ClusterCommand.Define(new DefinitionChange.PutPolicy(policy)))
-                .image();
+    private Answer previewDeletion(ControlRequest request, boolean isOperator) {
+        VhostName vhost = request.vhost(0);
+        ClusterImage before = resources.imageWith(vhost);
+        PolicyDefinition policy =
+                ofKind(before.definitions(), vhost, isOperator).get(request.part(1));
+        if (policy == null) {
+            throw ControlRefusal.notFound();
+        }
+        ClusterImage after = changed(before, deleting(request, isOperator));
+        return Answer.of(
+                PolicyEffects.of(resources.cluster(), before, after, usage(before.definitions(), policy, isOperator)));
     }
 
-    private static Map<QueueName, Long> bytes(ClusterView cluster, VhostName vhost) {
-        Map<QueueName, Long> bytes = new HashMap<>();
-        cluster.reports(Set.of(Part.QUEUES), new Selection(vhost, null)).forEach(node -> {
-            if (node.queues() != null) {
-                node.queues().forEach(report -> bytes.put(QueueName.of(report.vhost(), report.name()), bytes(report)));
-            }
-        });
-        return bytes;
+    private static ClusterImage changed(ClusterImage image, DefinitionChange change) {
+        return image.apply(image.index() + 1, new ClusterCommand.Define(change)).image();
     }
 
-    private static long bytes(QueueReport report) {
-        QueueFigures figures = report.figures();
-        return figures.bytes() == null ? 0 : figures.bytes();
+    private static Map<String, PolicyDefinition> ofKind(DefinitionsImage image, VhostName vhost, boolean isOperator) {
+        return isOperator ? image.operatorPolicies(vhost) : image.policies(vhost);
     }
 
-    /** A preview while it is built. */
-    private static final class Preview {
-        private final ClusterImage image;
-        private final ControlScope.Planner planner;
-        private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
-        private int leadersMoved;
-        private int mirrorsAdded;
-        private int mirrorsDropped;
-        private int lessSafe;
-        private long bytesToCopy;
-
-        /** @param image the cluster as if it had the policy */
-        Preview(ClusterImage image, ControlScope.Planner planner) {
-            this.image = image;
-            this.planner = planner;
-        }
-
-        void add(QueueDefinition queue, PolicyMatcher matcher, long bytes) {
-            QueuePlacement placement = image.placement(queue.name());
-            if (placement == null) {
-                return;
-            }
-            List<NodeName> before = leaderFirst(placement);
-            List<NodeName> after = planner.target(image, placement);
-            if (before.equals(after) || after.isEmpty()) {
-                return;
-            }
-            long added = after.stream().filter(node -> !before.contains(node)).count();
-            mirrorsAdded += (int) added;
-            mirrorsDropped +=
-                    (int) before.stream().filter(node -> !after.contains(node)).count();
-            leadersMoved += before.isEmpty() || before.get(0).equals(after.get(0)) ? 0 : 1;
-            lessSafe += after.size() < before.size() ? 1 : 0;
-            bytesToCopy += added * bytes;
-            changes.add(new PolicyPreview.QueueChange(
-                    queue.name().value(), matcher.forQueue(queue).policy(), names(before), names(after)));
-        }
-
-        private static List<NodeName> leaderFirst(QueuePlacement placement) {
-            List<NodeName> nodes = new ArrayList<>();
-            if (placement.leader() != null) {
-                nodes.add(placement.leader());
-            }
-            nodes.addAll(placement.mirrors());
-            return nodes;
-        }
-
-        private static List<String> names(List<NodeName> nodes) {
-            return nodes.stream().map(NodeName::value).toList();
-        }
-
-        PolicyPreview answer(PolicyUse use) {
-            return new PolicyPreview(
-                    use.usage().matched(),
-                    use.usage().applied(),
-                    leadersMoved,
-                    mirrorsAdded,
-                    mirrorsDropped,
-                    bytesToCopy,
-                    lessSafe,
-                    use.usage().ties(),
-                    changes.subList(0, Math.min(changes.size(), QUEUES_SHOWN_MAX)));
-        }
+    /** Operator policies compete among themselves by the same rules as policies. */
+    private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
+        VhostName vhost = policy.vhost();
+        return PolicyUse.of(
+                        policy,
+                        matcher(image, vhost, ofKind(image, vhost, isOperator)),
+                        image.queues(vhost).values())
+                .usage();
     }
 
     /** The queues that a policy matches, and those that it applies to. */
-    private record PolicyUse(PolicyUsage usage, List<QueueDefinition> appliedTo) {
+    private record PolicyUse(PolicyUsage usage) {
         static PolicyUse of(PolicyDefinition policy, PolicyMatcher matcher, Iterable<QueueDefinition> queues) {
             int matched = 0;
-            List<QueueDefinition> applied = new ArrayList<>();
+            int applied = 0;
             Map<String, Tie> ties = new TreeMap<>();
             for (QueueDefinition queue : queues) {
                 List<PolicyDefinition> matching = matcher.matchingQueue(queue);
@@ -313,7 +239,7 @@ final class PolicyResource {
                 }
                 matched++;
                 if (matching.get(0).name().equals(policy.name())) {
-                    applied.add(queue);
+                    applied++;
                 }
                 matching.stream()
                         .filter(each -> !each.name().equals(policy.name()) && each.priority() == policy.priority())
@@ -329,8 +255,7 @@ final class PolicyResource {
                             entry.getValue().queues,
                             entry.getValue().isOther ? entry.getKey() : policy.name()))
                     .toList();
-            return new PolicyUse(
-                    new PolicyUsage(policy.vhost().value(), policy.name(), matched, applied.size(), shown), applied);
+            return new PolicyUse(new PolicyUsage(policy.vhost().value(), policy.name(), matched, applied, shown));
         }
 
         private static int indexOf(List<PolicyDefinition> matching, PolicyDefinition policy) {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consequences of saving a policy: the answer to {@code POST /policies/preview}. The code that places mirrors also
+ * The consequences of saving or deleting a policy. The code that places mirrors also
  * computes this preview.
  *
  * @param matched queues that the pattern and apply-to match
@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param mirrorsDropped mirrors that would be dropped after the new ones are in sync
  * @param bytesToCopy bytes of messages to copy to new mirrors
  * @param lessSafe queues that would have fewer copies in sync, during the change or after it
+ * @param limited queues that hold messages which a lower limit of length or time may remove
  * @param ties policies of equal priority that match the same queues
  * @param queues at most 100 of the queues that would change, beginning with the less safe ones
  */
@@ -27,6 +28,7 @@ public record PolicyPreview(
         @JsonProperty("mirrors_dropped") int mirrorsDropped,
         @JsonProperty("bytes_to_copy") long bytesToCopy,
         @JsonProperty("less_safe") int lessSafe,
+        int limited,
         List<PolicyTie> ties,
         List<QueueChange> queues) {
 

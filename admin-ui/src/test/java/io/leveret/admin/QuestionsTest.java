@@ -1,0 +1,65 @@
+package io.leveret.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that no single click loses something, and that a policy can be brought back. */
+class QuestionsTest extends WithoutBrowserTest {
+    @BeforeEach
+    void logInAsAdministrator() throws Exception {
+        logIn("guest", "pw");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/policies?in=/&delete=ttl, /policies/%2F/ttl",
+        "/users?name=mon&do=delete, /users/mon",
+        "/users?name=mon&in=/&do=revoke, /permissions/%2F/mon",
+        "/users?name=mon&in=/&do=revoke-topic, /topic-permissions/%2F/mon",
+        "/shovels?vhost=/&name=asked&do=delete, /asked",
+        "/federation?vhost=/&name=asked&do=delete, /asked",
+        "/cluster?node=gone&do=forget, /nodes/gone",
+        "/connections?close=c1, /connections/c1",
+        "/queue?in=/&name=plain&do=unbind&source=x&key=k, /bindings/%2F/e/x/q/plain/k",
+        "/exchange?in=/&name=x&do=unbind&destination=plain&key=k, /bindings/%2F/e/x/q/plain/k"
+    })
+    void onlyTheAnswerToTheQuestionDeletes(String form, String target) throws Exception {
+        String question = click(form).body();
+        assertThat(question).contains("Nothing is changed yet.");
+        assertThat(NODE.changes()).isEmpty();
+        press(form.substring(0, form.indexOf('?')), question, "confirmed", "yes");
+        assertThat(NODE.changes()).singleElement().satisfies(change -> {
+            assertThat(change.method()).isEqualTo("DELETE");
+            assertThat(change.target()).contains(target);
+        });
+    }
+
+    @Test
+    void aDeletedPolicyIsRestoredFromTheHistoryButOverwritesNothingUnasked() throws Exception {
+        assertThat(page(click("/policies?in=/&delete=ttl&confirmed=yes"))).contains("is deleted.", ">Undo<");
+        assertThat(get("/policies?in=/&edit=ttl").body())
+                .contains("There is no policy “ttl” in the virtual host /", "UTC by guest.");
+        String history = get("/history?kind=policy&vhost=%2F&name=ttl").body();
+        assertThat(page(press("/policies", history, "restore", "ttl"))).contains("is as it was before", "60000");
+        assertThat(press("/policies", history, "restore", "ttl").body())
+                .contains("The present version would be replaced: message-ttl = 60000.");
+    }
+
+    private HttpResponse<String> click(String form) throws Exception {
+        return post(form, Map.of("_csrf", token(get("/vhosts").body())));
+    }
+
+    /** Sends the first form in the content of a page. */
+    private HttpResponse<String> press(String path, String page, String button, String value) throws Exception {
+        assertThat(page).contains("action=\"" + path + "\"", "name=\"" + button + "\"");
+        Map<String, String> fields = hidden(page.substring(page.indexOf("<main")));
+        fields.put(button, value);
+        return post(path, fields);
+    }
+}

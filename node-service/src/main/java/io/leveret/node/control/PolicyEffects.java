@@ -1,0 +1,139 @@
+package io.leveret.node.control;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.PolicyPreview;
+import io.leveret.model.control.PolicyUsage;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.QueueReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a change of policies would do to the queues. It looks at every queue whose effective policy differs, so also at
+ * those that a policy no longer matches. One thread.
+ */
+final class PolicyEffects {
+    private static final int QUEUES_SHOWN_MAX = 100;
+
+    private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
+    private int leadersMoved;
+    private int mirrorsAdded;
+    private int mirrorsDropped;
+    private int lessSafe;
+    private int limited;
+    private long bytesToCopy;
+
+    private PolicyEffects() {}
+
+    /** What a queue holds. */
+    private record Contents(long messages, long bytes) {}
+
+    /** @param usage of the policy that changes */
+    static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
+        VhostName vhost = new VhostName(usage.vhost());
+        PolicyMatcher oldPolicies = ClusterView.policies(before, vhost);
+        PolicyMatcher newPolicies = ClusterView.policies(after, vhost);
+        Map<String, Contents> contents = null;
+        ControlScope.Planner planner = cluster.scope().planner();
+        PolicyEffects effects = new PolicyEffects();
+        for (QueueDefinition queue : after.definitions().queues(vhost).values()) {
+            EffectivePolicy old = oldPolicies.forQueue(queue);
+            EffectivePolicy next = newPolicies.forQueue(queue);
+            QueuePlacement placement = after.placement(queue.name());
+            if (placement != null && !old.equals(next)) {
+                // The form of an unchanged policy asks no queue.
+                contents = contents == null ? contents(cluster, vhost) : contents;
+                Contents held = contents.get(queue.name().value());
+                effects.limited += mayLoseMessages(old, next, held) ? 1 : 0;
+                effects.add(
+                        placement, planner.target(after, placement), next.policy(), held == null ? 0 : held.bytes());
+            }
+        }
+        return effects.preview(usage);
+    }
+
+    private static Map<String, Contents> contents(ClusterView cluster, VhostName vhost) {
+        Map<String, Contents> contents = new HashMap<>();
+        List<NodeReport> reports =
+                cluster.reports(Set.of(NodeReport.Part.QUEUES), new ClusterView.Selection(vhost, null));
+        for (QueueReport queue : OverviewResource.all(reports, NodeReport::queues)) {
+            contents.put(
+                    queue.name(),
+                    new Contents(
+                            Objects.requireNonNullElse(queue.figures().messages(), 0L),
+                            Objects.requireNonNullElse(queue.figures().bytes(), 0L)));
+        }
+        return contents;
+    }
+
+    /** @param known null if the leader does not answer: the queue may then hold anything */
+    private static boolean mayLoseMessages(EffectivePolicy old, EffectivePolicy next, @Nullable Contents known) {
+        Contents held = known == null ? new Contents(Long.MAX_VALUE, Long.MAX_VALUE) : known;
+        return held.messages() > 0
+                && (limit(next, PolicyKeys.EXPIRES) < limit(old, PolicyKeys.EXPIRES)
+                        || limit(next, PolicyKeys.MESSAGE_TTL) < limit(old, PolicyKeys.MESSAGE_TTL)
+                        || limit(next, PolicyKeys.MAX_LENGTH) < held.messages()
+                        || limit(next, PolicyKeys.MAX_LENGTH_BYTES) < held.bytes());
+    }
+
+    private static long limit(EffectivePolicy policy, String key) {
+        return policy.definition().get(key) instanceof Number value ? value.longValue() : Long.MAX_VALUE;
+    }
+
+    private void add(QueuePlacement placement, List<NodeName> after, @Nullable String policy, long bytes) {
+        List<NodeName> before = leaderFirst(placement);
+        if (before.equals(after) || after.isEmpty()) {
+            return;
+        }
+        long added = after.stream().filter(node -> !before.contains(node)).count();
+        mirrorsAdded += (int) added;
+        mirrorsDropped +=
+                (int) before.stream().filter(node -> !after.contains(node)).count();
+        leadersMoved += before.isEmpty() || before.get(0).equals(after.get(0)) ? 0 : 1;
+        lessSafe += after.size() < before.size() ? 1 : 0;
+        bytesToCopy += added * bytes;
+        changes.add(new PolicyPreview.QueueChange(placement.queue().value(), policy, names(before), names(after)));
+    }
+
+    private static List<NodeName> leaderFirst(QueuePlacement placement) {
+        List<NodeName> nodes = new ArrayList<>();
+        if (placement.leader() != null) {
+            nodes.add(placement.leader());
+        }
+        nodes.addAll(placement.mirrors());
+        return nodes;
+    }
+
+    private static List<String> names(List<NodeName> nodes) {
+        return nodes.stream().map(NodeName::value).toList();
+    }
+
+    private PolicyPreview preview(PolicyUsage usage) {
+        changes.sort(Comparator.comparingInt(
+                change -> change.after().size() - change.before().size()));
+        return new PolicyPreview(
+                usage.matched(),
+                usage.applied(),
+                leadersMoved,
+                mirrorsAdded,
+                mirrorsDropped,
+                bytesToCopy,
+                lessSafe,
+                limited,
+                usage.ties(),
+                changes.subList(0, Math.min(changes.size(), QUEUES_SHOWN_MAX)));
+    }
+}
