@@ -176,6 +176,13 @@ class BrowserTest extends AdminTest {
         complainsOfNothing();
     }
 
+    @Test
+    void anOpenPageSaysWhenNoNodeAnswers() {
+        NODE.on("GET /users/guest/rights", request -> FakeNode.refused(503, "unavailable", "stopped"));
+        await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector(".stale #health.bad")));
+        assertThat(browser.findElement(By.id("health")).getText()).contains("out of date");
+    }
+
     /** Waits for the page with this message, which is the answer to the last click. */
     private static void done(String sentence) {
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector(".banner.ok"), sentence));

@@ -27,7 +27,7 @@ class VerdictPagesTest extends WithoutBrowserTest {
         }
         assertThat(get("/").body()).containsSubsequence("id=\"safety\"", "id=\"totals\"");
         assertThat(get("/nodes/rabbit1@localhost").body())
-                .contains("rabbit1@localhost is down since", "No other node has taken over 1 queue")
+                .contains("rabbit1@localhost is down since", "Without it, 1 queue has no leader")
                 .contains("bin/leveret start rabbit1");
     }
 

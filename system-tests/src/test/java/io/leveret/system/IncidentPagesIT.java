@@ -49,11 +49,15 @@ class IncidentPagesIT {
     private static void withOneNodeDown(Operator operator) throws IOException {
         operator.reads("#health.bad", "2 of 3 nodes", "down");
         operator.reads(
-                "#urgent #safety", "1 queue has no leader", "one more node would pause", "Start rabbit3@localhost.");
+                "#urgent #safety",
+                "1 queue has no leader",
+                "one more node would pause",
+                "All queues stop if",
+                "Start rabbit3@localhost.");
         operator.reads(
                 "#dead-nodes section",
                 "rabbit3@localhost is down since",
-                "taken over 1 queue",
+                "1 queue has no leader",
                 "leveret start rabbit3");
         operator.picture("incident-one-down");
     }

@@ -51,6 +51,9 @@ public record DeadNode(String name, String since, String held) {
                 .sum();
         return (led == null ? "" : "It led " + Words.count(led, "queue") + ". ")
                 + "It has copies of " + Words.count((long) node.leaders() + node.mirrors(), "queue") + "."
-                + (waiting == 0 ? "" : " No other node has taken over " + Words.count(waiting, "queue") + ".");
+                + (waiting == 0
+                        ? ""
+                        : " Without it, " + Words.count(waiting, "queue") + (waiting == 1 ? " has" : " have")
+                                + " no leader.");
     }
 }

@@ -19,7 +19,7 @@ public record LossRow(NodeLoss loss) {
     }
 
     public String rowClass() {
-        if (loss.isMajorityLost() || loss.unavailable() > 0) {
+        if (loss.unavailable() > 0) {
             return "lost";
         }
         return loss.loseMessages() > 0 ? "risk" : "";
@@ -28,9 +28,6 @@ public record LossRow(NodeLoss loss) {
     /** "If rabbit2 is lost: 0 queues unavailable, 2 would lose unsynced messages (182,688 in all)." */
     public String sentence() {
         String start = "If " + shortNode() + " is lost: ";
-        if (loss.isMajorityLost()) {
-            return start + "the cluster would pause, because it has no majority without " + shortNode() + ".";
-        }
         if (loss.isHarmless()) {
             return start + "0 queues unavailable, nothing lost.";
         }

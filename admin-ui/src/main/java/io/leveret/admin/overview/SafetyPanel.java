@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * The panel "What is safe" of the overview.
  *
  * @param groups the queues that are not safe, by reason, the worst first
- * @param losses what the loss of each node would cost; empty while the cluster is paused
+ * @param losses what the loss of each node would cost; empty if any loss would stop all queues
  * @param isUrgent whether the panel comes before the figures. Queues that nobody has mirrored are no incident.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
@@ -69,12 +69,12 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
             }
         });
         List<LossRow> losses = cluster.nodes().stream()
-                .filter(node -> cluster.hasMajority() && node.isRunning() && !"witness".equals(node.role()))
-                .map(node -> new LossRow(NodeLoss.of(node.name(), queues, cluster)))
+                .filter(node -> cluster.hasSpareNode() && node.isRunning() && !"witness".equals(node.role()))
+                .map(node -> new LossRow(NodeLoss.of(node.name(), queues)))
                 .toList();
         boolean isUrgent = !cluster.isWell()
                 || groups.stream().anyMatch(group -> group.reason().verdict() != QueueSafety.Verdict.ONE_COPY);
-        return new SafetyPanel(Verdicts.summary(cluster, counts), groups, losses, others(counts), isUrgent);
+        return new SafetyPanel(Verdicts.summary(cluster, counts), groups, losses, others(counts, cluster), isUrgent);
     }
 
     private static List<Example> examples(List<QueueSafety> queues) {
@@ -85,10 +85,11 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
                 .toList();
     }
 
-    private static String others(Map<QueueSafety.Verdict, Long> counts) {
+    private static String others(Map<QueueSafety.Verdict, Long> counts, ClusterState cluster) {
         long safe = counts.getOrDefault(QueueSafety.Verdict.SAFE, 0L);
         long temporary = counts.getOrDefault(QueueSafety.Verdict.TEMPORARY, 0L);
-        return (safe == 0 ? "" : Words.count(safe, "queue") + " would survive the loss of any one node. ")
+        return (cluster.hasMajority() && !cluster.hasSpareNode() ? "All queues stop if any running node is lost. " : "")
+                + (safe == 0 ? "" : Words.count(safe, "queue") + " would survive the loss of any one node. ")
                 + (temporary == 0
                         ? ""
                         : "No mirror is needed for " + Words.count(temporary, "exclusive or reply queue") + ".");

@@ -1,12 +1,11 @@
 package io.leveret.admin.safety;
 
-import io.leveret.admin.cluster.ClusterState;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The consequences for all queues if one running node is lost.
+ * The consequences for all queues if one running node is lost, and the others keep the majority.
  *
  * @param leads queues that the node leads, without temporary ones; the next four count parts of these
  * @param failOver queues that a mirror leads from then on, without a loss
@@ -14,19 +13,10 @@ import java.util.Map;
  * @param away queues that are unavailable until the node is back
  * @param gone queues that are lost forever: transient ones without a mirror
  * @param messagesLost the number of lost messages, as far as it is known
- * @param isMajorityLost whether the cluster would pause
  */
-public record NodeLoss(
-        String node,
-        int leads,
-        int failOver,
-        int loseMessages,
-        int away,
-        int gone,
-        long messagesLost,
-        boolean isMajorityLost) {
+public record NodeLoss(String node, int leads, int failOver, int loseMessages, int away, int gone, long messagesLost) {
 
-    public static NodeLoss of(String node, List<QueueSafety> queues, ClusterState cluster) {
+    public static NodeLoss of(String node, List<QueueSafety> queues) {
         Map<QueueSafety.Effect, Integer> counts = new EnumMap<>(QueueSafety.Effect.class);
         long messages = 0;
         for (QueueSafety queue : queues) {
@@ -39,8 +29,7 @@ public record NodeLoss(
         int lose = counts.getOrDefault(QueueSafety.Effect.LOSES_MESSAGES, 0);
         int away = counts.getOrDefault(QueueSafety.Effect.AWAY, 0);
         int gone = counts.getOrDefault(QueueSafety.Effect.GONE, 0);
-        return new NodeLoss(
-                node, failOver + lose + away + gone, failOver, lose, away, gone, messages, !cluster.hasSpareNode());
+        return new NodeLoss(node, failOver + lose + away + gone, failOver, lose, away, gone, messages);
     }
 
     public int unavailable() {
@@ -48,6 +37,6 @@ public record NodeLoss(
     }
 
     public boolean isHarmless() {
-        return loseMessages == 0 && unavailable() == 0 && !isMajorityLost;
+        return loseMessages == 0 && unavailable() == 0;
     }
 }

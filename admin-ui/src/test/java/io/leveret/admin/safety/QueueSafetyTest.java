@@ -64,13 +64,11 @@ class QueueSafetyTest {
         List<QueueSafety> queues = Samples.queues().stream()
                 .map(queue -> QueueSafety.of(queue, WELL))
                 .toList();
-        NodeLoss second = NodeLoss.of(N2, queues, WELL);
+        NodeLoss second = NodeLoss.of(N2, queues);
         assertThat(second.leads()).isEqualTo(1);
         assertThat(second.loseMessages()).isEqualTo(1);
         assertThat(second.messagesLost()).isEqualTo(580);
-        assertThat(second.isMajorityLost()).isFalse();
-        assertThat(NodeLoss.of(N1, queues, WELL).isHarmless()).isTrue();
-        assertThat(NodeLoss.of(N1, queues, running(N1, N2)).isMajorityLost()).isTrue();
+        assertThat(NodeLoss.of(N1, queues).isHarmless()).isTrue();
     }
 
     @Test
