@@ -10,6 +10,7 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -120,17 +121,16 @@ public final class ClusterImage {
     }
 
     /** The placements of all queues, by vhost and name. */
-    public SortedMap<QueueName, QueuePlacement> placements() {
+    public NavigableMap<QueueName, QueuePlacement> placements() {
         return placements;
     }
 
     /** The placements of a vhost's queues. */
     public Collection<QueuePlacement> placements(VhostName vhost) {
-        // The empty name sorts before all others. No vhost sorts between this one and its name with a zero character
-        // appended.
-        return placements
-                .subMap(new QueueName(vhost, ""), new QueueName(new VhostName(vhost.value() + '\0'), ""))
-                .values();
+        // The empty name sorts before all others.
+        return placements.tailMap(new QueueName(vhost, "")).values().stream()
+                .takeWhile(each -> each.queue().vhost().equals(vhost))
+                .toList();
     }
 
     public @Nullable QueuePlacement placement(QueueName queue) {

@@ -263,9 +263,7 @@ public final class PlacementController implements AutoCloseable {
         }
         if (isSweeping && queues.size() < max) {
             QueueName from = sweptTo;
-            var rest = from == null
-                    ? image.placements()
-                    : image.placements().tailMap(new QueueName(from.vhost(), from.value() + '\0'));
+            var rest = from == null ? image.placements() : image.placements().tailMap(from, false);
             for (QueueName each : rest.keySet()) {
                 if (queues.size() >= max) {
                     return queues;

@@ -4,6 +4,7 @@ import static io.leveret.node.cluster.placement.Scene.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
@@ -153,6 +154,20 @@ class PlacementControllerTest {
                         + scene.image.load(n("C")).replicas())
                 .isEqualTo(queues);
         assertThat(scene.image.load(n("B")).replicas()).isEqualTo(queues / 2);
+    }
+
+    @Test
+    void aSweepGoesOnAfterANameOfTheGreatestLength() {
+        store.isRaftLeader = false;
+        for (int i = 0; i <= PlacementController.QUEUES_PER_TURN; i++) {
+            scene.declare("q".repeat(251) + (1_000 + i), "A");
+        }
+        policy(Scene.all());
+        pass(100);
+        store.isRaftLeader = true;
+        pass(2_000);
+        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.QUEUES_PER_TURN + 1);
+        assertThat(scene.image.placements(new VhostName("!".repeat(255)))).isEmpty();
     }
 
     @Test
