@@ -4,21 +4,20 @@ import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
+import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.control.QueueValues;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.metrics.NodeReport;
-import io.leveret.node.metrics.QueueReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +40,40 @@ final class PolicyEffects {
     /** What a queue holds. */
     private record Contents(long messages, long bytes) {}
 
+    /** What all queues hold. */
+    private record Holdings(QueueValues messages, QueueValues bytes) {
+        static Holdings read(ClusterView cluster) {
+            return new Holdings(
+                    QueueListResource.values(cluster, QueueMeasure.MESSAGES),
+                    QueueListResource.values(cluster, QueueMeasure.BYTES));
+        }
+
+        /** Null if the queue has no leader that has answered. */
+        @Nullable
+        Contents of(QueuePlacement queue) {
+            NodeName leader = queue.leader();
+            if (leader == null
+                    || !queue.isOpened()
+                    || !messages.nodes().contains(leader.value())
+                    || !bytes.nodes().contains(leader.value())) {
+                return null;
+            }
+            String vhost = queue.queue().vhost().value();
+            String name = queue.queue().value();
+            return new Contents((long) messages.of(vhost, name), (long) bytes.of(vhost, name));
+        }
+    }
+
+    /** All that the planner looks at in a queue. It is asked once for each case. */
+    private record Case(QueueGroups.Copies copies, @Nullable MirroringPolicy mirroring) {}
+
     /** @param usage of the policy that changes */
     static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
         VhostName vhost = new VhostName(usage.vhost());
         PolicyMatcher oldPolicies = ClusterView.policies(before, vhost);
         PolicyMatcher newPolicies = ClusterView.policies(after, vhost);
-        Map<String, Contents> contents = null;
+        Holdings holdings = null;
+        Map<Case, List<NodeName>> targets = new HashMap<>();
         ControlScope.Planner planner = cluster.scope().planner();
         PolicyEffects effects = new PolicyEffects();
         for (QueueDefinition queue : after.definitions().queues(vhost).values()) {
@@ -55,28 +82,16 @@ final class PolicyEffects {
             QueuePlacement placement = after.placement(queue.name());
             if (placement != null && !old.equals(next)) {
                 // The form of an unchanged policy asks no queue.
-                contents = contents == null ? contents(cluster, vhost) : contents;
-                Contents held = contents.get(queue.name().value());
+                holdings = holdings == null ? Holdings.read(cluster) : holdings;
+                Contents held = holdings.of(placement);
+                List<NodeName> target = targets.computeIfAbsent(
+                        new Case(QueueGroups.Copies.of(placement), next.mirroring()),
+                        first -> planner.target(after, placement));
                 effects.limited += mayLoseMessages(old, next, held) ? 1 : 0;
-                effects.add(
-                        placement, planner.target(after, placement), next.policy(), held == null ? 0 : held.bytes());
+                effects.add(placement, target, next.policy(), held == null ? 0 : held.bytes());
             }
         }
         return effects.preview(usage);
-    }
-
-    private static Map<String, Contents> contents(ClusterView cluster, VhostName vhost) {
-        Map<String, Contents> contents = new HashMap<>();
-        List<NodeReport> reports =
-                cluster.reports(Set.of(NodeReport.Part.QUEUES), new ClusterView.Selection(vhost, null));
-        for (QueueReport queue : OverviewResource.all(reports, NodeReport::queues)) {
-            contents.put(
-                    queue.name(),
-                    new Contents(
-                            Objects.requireNonNullElse(queue.figures().messages(), 0L),
-                            Objects.requireNonNullElse(queue.figures().bytes(), 0L)));
-        }
-        return contents;
     }
 
     /** @param known null if the leader does not answer: the queue may then hold anything */

@@ -1,16 +1,13 @@
 package io.leveret.node.control;
 
 import io.leveret.model.VhostName;
-import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyValidation;
-import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.PolicyView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.ArrayList;
@@ -167,20 +164,11 @@ final class PolicyResource {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<PolicyUsage> list = new ArrayList<>();
         for (VhostName vhost : image.vhosts().keySet()) {
-            PolicyMatcher matcher = matcher(image, vhost, image.policies(vhost));
-            image.policies(vhost)
-                    .values()
-                    .forEach(policy -> list.add(
-                            PolicyUse.of(policy, matcher, image.queues(vhost).values())
-                                    .usage()));
+            PolicyUsages usages =
+                    new PolicyUsages(image.policies(vhost), image.queues(vhost).values());
+            image.policies(vhost).values().forEach(policy -> list.add(usages.of(policy)));
         }
         return Answer.of(list);
-    }
-
-    private static PolicyMatcher matcher(
-            DefinitionsImage image, VhostName vhost, Map<String, PolicyDefinition> policies) {
-        return new PolicyMatcher(
-                policies.values(), image.operatorPolicies(vhost).values());
     }
 
     private Answer preview(ControlRequest request, boolean isOperator) {
@@ -219,63 +207,8 @@ final class PolicyResource {
     /** Operator policies compete among themselves by the same rules as policies. */
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
-        return PolicyUse.of(
-                        policy,
-                        matcher(image, vhost, ofKind(image, vhost, isOperator)),
-                        image.queues(vhost).values())
-                .usage();
-    }
-
-    /** The queues that a policy matches, and those that it applies to. */
-    private record PolicyUse(PolicyUsage usage) {
-        static PolicyUse of(PolicyDefinition policy, PolicyMatcher matcher, Iterable<QueueDefinition> queues) {
-            int matched = 0;
-            int applied = 0;
-            Map<String, Tie> ties = new TreeMap<>();
-            for (QueueDefinition queue : queues) {
-                List<PolicyDefinition> matching = matcher.matchingQueue(queue);
-                if (matching.stream().noneMatch(each -> each.name().equals(policy.name()))) {
-                    continue;
-                }
-                matched++;
-                if (matching.get(0).name().equals(policy.name())) {
-                    applied++;
-                }
-                matching.stream()
-                        .filter(each -> !each.name().equals(policy.name()) && each.priority() == policy.priority())
-                        .forEach(each -> ties.computeIfAbsent(
-                                        each.name(),
-                                        name -> new Tie(matching.indexOf(each) < indexOf(matching, policy)))
-                                .queues++);
-            }
-            List<PolicyTie> shown = ties.entrySet().stream()
-                    .map(entry -> new PolicyTie(
-                            entry.getKey(),
-                            policy.priority(),
-                            entry.getValue().queues,
-                            entry.getValue().isOther ? entry.getKey() : policy.name()))
-                    .toList();
-            return new PolicyUse(new PolicyUsage(policy.vhost().value(), policy.name(), matched, applied, shown));
-        }
-
-        private static int indexOf(List<PolicyDefinition> matching, PolicyDefinition policy) {
-            for (int i = 0; i < matching.size(); i++) {
-                if (matching.get(i).name().equals(policy.name())) {
-                    return i;
-                }
-            }
-            return matching.size();
-        }
-    }
-
-    /** Two policies with the same priority that match the same queues. */
-    private static final class Tie {
-        private final boolean isOther;
-        private int queues;
-
-        /** @param isOther whether the other policy applies */
-        Tie(boolean isOther) {
-            this.isOther = isOther;
-        }
+        return new PolicyUsages(
+                        ofKind(image, vhost, isOperator), image.queues(vhost).values())
+                .of(policy);
     }
 }

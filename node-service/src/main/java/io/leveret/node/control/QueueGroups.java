@@ -52,7 +52,7 @@ final class QueueGroups {
     }
 
     /** A placement without the numbers that identify it and its replicas. */
-    private record Copies(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
+    record Copies(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
         static Copies of(QueuePlacement placement) {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());
             for (Replica each : placement.replicas()) {

@@ -81,11 +81,14 @@ public final class PolicyMatcher {
         if (DelayQueue.isOne(queue)) {
             return List.of();
         }
-        return policies.stream()
-                .filter(queue.isQuorum() ? Row::isForQuorumQueues : Row::isForClassicQueues)
-                .filter(row -> row.pattern.isIn(queue.name().value()))
-                .map(Row::policy)
-                .toList();
+        List<PolicyDefinition> matching = new ArrayList<>();
+        for (Row row : policies) {
+            boolean isCovered = queue.isQuorum() ? row.isForQuorumQueues() : row.isForClassicQueues();
+            if (isCovered && row.pattern.isIn(queue.name().value())) {
+                matching.add(row.policy);
+            }
+        }
+        return matching;
     }
 
     private EffectivePolicy effective(String name, Predicate<Row> covers) {
