@@ -166,6 +166,9 @@ public final class PolicyValidation {
         if (nodes.isEmpty()) {
             return Optional.of("ha-mode=\"nodes\" list must be non-empty");
         }
+        if (nodes.stream().anyMatch(isText().and(isName().negate()))) {
+            return Optional.of("ha-params has a node name that is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
         List<?> others =
                 nodes.stream().filter(node -> !(node instanceof String)).toList();
         return others.isEmpty()

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.definitions;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.ShortString;
 import io.leveret.model.definition.HaMode;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
@@ -97,7 +98,7 @@ public record EffectivePolicy(
                 ? list.stream()
                         .filter(String.class::isInstance)
                         .map(String.class::cast)
-                        .filter(name -> !name.isEmpty())
+                        .filter(name -> !name.isEmpty() && ShortString.fits(name))
                         .distinct()
                         .map(NodeName::new)
                         .toList()

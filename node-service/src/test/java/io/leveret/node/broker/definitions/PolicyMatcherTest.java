@@ -209,7 +209,7 @@ class PolicyMatcherTest {
     @Test
     void aModeWithInvalidParametersMirrorsNothing() {
         assertThat(merged(Map.of("ha-mode", "exactly"), Map.of()).mirroring()).isNull();
-        assertThat(merged(Map.of("ha-mode", "nodes", "ha-params", List.of(1L, "")), Map.of())
+        assertThat(merged(Map.of("ha-mode", "nodes", "ha-params", List.of(1L, "", "n".repeat(256))), Map.of())
                         .mirroring())
                 .isNull();
         assertThat(merged(Map.of("ha-mode", 5L), Map.of()).mirroring()).isNull();
