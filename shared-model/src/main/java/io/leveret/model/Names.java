@@ -8,8 +8,6 @@ final class Names {
         if (value.isEmpty() && !mayBeEmpty) {
             throw new IllegalArgumentException(what + " must not be empty");
         }
-        if (!ShortString.fits(value)) {
-            throw new IllegalArgumentException(what + " is longer than " + ShortString.BYTES_MAX + " bytes");
-        }
+        ShortString.checked(what, value);
     }
 }

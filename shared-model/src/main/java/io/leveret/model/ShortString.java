@@ -14,4 +14,17 @@ public final class ShortString {
         return text.length() <= BYTES_MAX / MOST_BYTES_PER_CHAR
                 || (text.length() <= BYTES_MAX && text.getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX);
     }
+
+    /**
+     * Returns the text, if it is short enough.
+     *
+     * @param what how the error calls it, such as "routing key"
+     * @throws IllegalArgumentException when it is too long
+     */
+    public static String checked(String what, String text) {
+        if (!fits(text)) {
+            throw new IllegalArgumentException(what + " is longer than " + BYTES_MAX + " bytes");
+        }
+        return text;
+    }
 }

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 @Entity
 @Table(name = "change_made")
 public class Change {
+    private static final int VERB_CHARS_MAX = 100;
+    private static final int KIND_CHARS_MAX = 100;
+    private static final int VHOST_CHARS_MAX = 255;
+    private static final int NAME_CHARS_MAX = 2_000;
+
     /** The result. A change that stays {@code STARTED} was interrupted by the end of the admin. */
     public enum Outcome {
         STARTED,
@@ -69,11 +74,16 @@ public class Change {
         this.madeAt = madeAt;
         this.userName = userName;
         this.via = via;
-        this.verb = mutation.verb();
-        this.kind = mutation.subject().kind();
-        this.vhost = mutation.subject().vhost();
-        this.name = mutation.subject().name();
+        this.verb = cut(mutation.verb(), VERB_CHARS_MAX);
+        this.kind = cut(mutation.subject().kind(), KIND_CHARS_MAX);
+        this.vhost = cut(mutation.subject().vhost(), VHOST_CHARS_MAX);
+        this.name = cut(mutation.subject().name(), NAME_CHARS_MAX);
         this.before = before;
+    }
+
+    /** A name that is too long for its column must not keep a change out of the history. */
+    private static String cut(String text, int charsMax) {
+        return text.length() > charsMax ? text.substring(0, charsMax) : text;
     }
 
     void ended(Outcome how, @Nullable String why, @Nullable String afterwards) {

@@ -6,9 +6,10 @@ import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Answers;
 import io.leveret.admin.web.Api;
+import io.leveret.admin.web.JsonBody;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -35,20 +36,22 @@ class MigrationApi {
 
     @PostMapping("/migration/check")
     @Needs(Tag.ADMINISTRATOR)
-    MigrationReport check(@RequestBody Map<String, Object> request) {
-        return queries.ask(MigrationMutations.CHECK, request, MigrationReport.class);
+    MigrationReport check(@RequestBody(required = false) byte @Nullable [] body) {
+        return queries.ask(MigrationMutations.CHECK, JsonBody.of(body).fields(), MigrationReport.class);
     }
 
     @PostMapping("/migration")
     @Needs(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> start(@RequestBody Map<String, Object> request) {
-        return Answers.of(commands.apply(MigrationMutations.start(request)));
+    ResponseEntity<Object> start(@RequestBody(required = false) byte @Nullable [] body) {
+        return Answers.of(
+                commands.apply(MigrationMutations.start(JsonBody.of(body).fields())));
     }
 
     @PostMapping("/migration/drain")
     @Needs(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> drain(@RequestBody Map<String, String> request) {
-        return Answers.of(commands.apply(MigrationMutations.drain(request.getOrDefault("pattern", ".*"))));
+    ResponseEntity<Object> drain(@RequestBody byte[] body) {
+        return Answers.of(
+                commands.apply(MigrationMutations.drain(JsonBody.of(body).text("pattern", ".*"))));
     }
 
     @PostMapping("/migration/back")

@@ -4,12 +4,15 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.model.control.ApiError;
+import org.apache.tomcat.util.http.InvalidParameterException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.multipart.MaxUploadSizeExceededException;
 import org.springframework.web.multipart.MultipartException;
 
@@ -52,6 +55,22 @@ class ApiErrorHandler {
         }
         Throwable cause = unreadable.getMostSpecificCause();
         return error(400, "bad_request", "the form cannot be read: " + cause.getMessage());
+    }
+
+    @ExceptionHandler
+    ResponseEntity<Object> unreadableQuery(InvalidParameterException unreadable) {
+        return error(400, "bad_request", "the query cannot be read: " + unreadable.getMessage());
+    }
+
+    @ExceptionHandler
+    ResponseEntity<Object> wrongParameter(MethodArgumentTypeMismatchException wrong) {
+        return error(400, "bad_request", "'" + wrong.getValue() + "' is no value for " + wrong.getName());
+    }
+
+    @ExceptionHandler
+    ResponseEntity<Object> unreadableBody(HttpMessageNotReadableException unreadable) {
+        Throwable cause = unreadable.getMostSpecificCause();
+        return error(400, "bad_request", "the body cannot be read: " + cause.getMessage());
     }
 
     private static ResponseEntity<Object> error(int status, String error, String reason) {

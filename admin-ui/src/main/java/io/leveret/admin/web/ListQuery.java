@@ -93,7 +93,7 @@ public record ListQuery(
             rows = named(views);
         }
         if (sort != null) {
-            rows = sorted(rows, List.of(sort.split("\\.")));
+            rows = sorted(rows, steps("sort", sort));
         }
         if (isReverse) {
             rows = new ArrayList<>(rows);
@@ -182,9 +182,19 @@ public record ListQuery(
     private static JsonNode picked(JsonNode row, List<String> columns) {
         ObjectNode result = JsonNodeFactory.instance.objectNode();
         for (String column : columns) {
-            pick(row, result, List.of(column.split("\\.")));
+            pick(row, result, steps("columns", column));
         }
         return result;
+    }
+
+    /** The names in {@code message_stats.publish}. */
+    private static List<String> steps(String parameter, String field) {
+        List<String> steps = List.of(field.split("\\."));
+        if (steps.isEmpty()) {
+            throw ApiProblem.badRequest(
+                    parameter + " has '" + field + "', which names no field. Write it like message_stats.publish");
+        }
+        return steps;
     }
 
     private static void pick(JsonNode from, ObjectNode into, List<String> path) {

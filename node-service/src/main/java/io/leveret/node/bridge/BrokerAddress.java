@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -40,6 +41,9 @@ public record BrokerAddress(
         String path = parts.group(3);
         boolean isLocal = authority.isEmpty() || authority.endsWith("@");
         String vhost = path == null || (isLocal && path.length() == 1) ? null : decoded(path.substring(1));
+        if (vhost != null && !ShortString.fits(vhost)) {
+            throw new InvalidAddressException("has a vhost that is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
         if (vhost != null && vhost.contains("/") && path.indexOf('/', 1) > 0) {
             throw new InvalidAddressException(
                     "has more than one part after the host; write %2f for a slash in a vhost");

@@ -32,6 +32,9 @@ final class ControlServlet extends HttpServlet {
     /** The definitions of a large cluster take a few megabytes. */
     private static final int BODY_BYTES_MAX = 64 << 20;
 
+    /** Logins and questions are answered also while a large import has all memory for bodies. */
+    private static final int SMALL_BODY_BYTES = 4 << 10;
+
     private static final int UNSIGNED = 401;
     /** Clients of an earlier version send no digest of the body, which must be read to check the signature. */
     private static final int UNSIGNED_BYTES_MAX = 64 << 10;
@@ -67,6 +70,11 @@ final class ControlServlet extends HttpServlet {
         } catch (AccessRefusedException e) {
             ControlRefusal refusal = ControlRefusal.accessRefused();
             return new Answer(refusal.status(), refusal.body(), Map.of());
+        } catch (IllegalArgumentException e) {
+            // Names and definitions refuse wrong values in this way, with a sentence for the user.
+            LOG.debug("refused {} {}", request.getMethod(), request.getRequestURI(), e);
+            ControlRefusal refusal = ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+            return new Answer(refusal.status(), refusal.body(), Map.of());
         } catch (RuntimeException e) {
             LOG.error("cannot answer {} {}", request.getMethod(), request.getRequestURI(), e);
             return new Answer(500, new ApiError("internal_error", e.toString()), Map.of());
@@ -98,6 +106,7 @@ final class ControlServlet extends HttpServlet {
         byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
+        BodyLimits.check(body, Runtime.getRuntime().maxMemory());
         ControlRequest signed = new ControlRequest(
                 request.getMethod(), match.parts(), query(query), headers(request), body, user(user), share);
         return match.handler().handle(signed);
@@ -110,7 +119,7 @@ final class ControlServlet extends HttpServlet {
         if (length > BODY_BYTES_MAX) {
             throw new ControlRefusal(413, "too_large", "the body has more than " + BODY_BYTES_MAX + " bytes");
         }
-        if (!share.take(length)) {
+        if (length > SMALL_BODY_BYTES && !share.take(length)) {
             throw ControlRefusal.unavailable("other requests take the memory for bodies");
         }
         byte[] body = request.getInputStream().readNBytes((int) length);

@@ -2,6 +2,7 @@ package io.leveret.node.control;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.definition.BindingDefinition;
@@ -295,7 +296,7 @@ final class ExchangeResource {
 
     private Answer bind(ControlRequest request, Kind kind) {
         JsonNode body = request.json();
-        String key = text(body.path("routing_key"));
+        String key = ShortString.checked("routing_key", text(body.path("routing_key")));
         checkAccess(request, kind, key);
         Map<String, Object> arguments = Json.object(body.path("arguments"));
         String source = name(request.vhost(0), request.part(1)).value();

@@ -2,6 +2,7 @@ package io.leveret.node.control;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.ShortString;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
@@ -114,7 +115,7 @@ final class ImportedTopology {
         BindingDefinition binding = new BindingDefinition(
                 new ExchangeName(plan.vhost(entry), entry.text("source")),
                 new Destination(kind, entry.text("destination")),
-                entry.optional("routing_key"),
+                ShortString.checked("routing_key", entry.optional("routing_key")),
                 entry.arguments());
         ExchangeDefinition source = plan.image().exchange(binding.source());
         if (source != null) {

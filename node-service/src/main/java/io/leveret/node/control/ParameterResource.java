@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -132,6 +133,7 @@ final class ParameterResource {
         if (!COMPONENTS.contains(component)) {
             throw ControlRefusal.badRequest("Validation failed\n\ncomponent " + component + " not found\n");
         }
+        ShortString.checked("parameter name", name);
         Object given = Json.value(value);
         if (given == null) {
             throw ControlRefusal.badRequest("Validation failed\n\nthe value must not be null\n");
@@ -163,6 +165,7 @@ final class ParameterResource {
     }
 
     private Answer putGlobal(ControlRequest request) {
+        ShortString.checked("parameter name", request.part(0));
         Object value = Json.value(request.required("value"));
         return resources.put(
                 request,

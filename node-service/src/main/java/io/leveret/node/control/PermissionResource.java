@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
@@ -172,7 +173,8 @@ final class PermissionResource {
         TopicPermissionDefinition permission = new TopicPermissionDefinition(
                 user,
                 request.vhost(0),
-                request.required("exchange").asString(""),
+                ShortString.checked(
+                        "exchange name", request.required("exchange").asString("")),
                 checked("write", request.required("write").asString(""), expanded),
                 checked("read", request.required("read").asString(""), expanded));
         checkBoth(request.vhost(0), user);

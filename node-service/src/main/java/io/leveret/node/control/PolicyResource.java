@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.ApplyTo;
@@ -121,7 +122,7 @@ final class PolicyResource {
         }
         PolicyDefinition policy = new PolicyDefinition(
                 vhost,
-                name,
+                ShortString.checked("policy name", name),
                 body.path("pattern").asString(""),
                 ApplyTo.of(applyTo).orElse(ApplyTo.ALL),
                 priority(body.path("priority")),

@@ -1,5 +1,6 @@
 package io.leveret.node.federation;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BrokerAddress;
@@ -33,6 +34,8 @@ public final class UpstreamReader {
                     && number.longValue() >= 0
                     && number.longValue() <= Integer.MAX_VALUE);
     private static final Key TEXT = new Key("a string", String.class::isInstance);
+    private static final Key SHORT_TEXT =
+            new Key("a string of up to 255 bytes", value -> value instanceof String text && ShortString.fits(text));
     private static final Key FLAG = new Key("true or false", Boolean.class::isInstance);
 
     private static final Map<String, Key> KEYS = Map.ofEntries(
@@ -41,9 +44,9 @@ public final class UpstreamReader {
             Map.entry("max-hops", NUMBER),
             Map.entry("expires", new Key("a number of milliseconds", Number.class::isInstance)),
             Map.entry("message-ttl", new Key("a number of milliseconds", Number.class::isInstance)),
-            Map.entry("exchange", TEXT),
-            Map.entry("queue", TEXT),
-            Map.entry("consumer-tag", TEXT),
+            Map.entry("exchange", SHORT_TEXT),
+            Map.entry("queue", SHORT_TEXT),
+            Map.entry("consumer-tag", SHORT_TEXT),
             Map.entry("ha-policy", TEXT),
             Map.entry("trust-user-id", FLAG),
             Map.entry("bind-nowait", FLAG),

@@ -1,5 +1,6 @@
 package io.leveret.node.shovel;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
@@ -109,9 +110,9 @@ public final class ShovelReader {
         protocol("dest-protocol");
         AckMode mode = ackMode();
         To to = new To(
-                addresses("dest-uri"), text("dest-queue"), text("dest-exchange"), object("dest-queue-args"), false);
+                addresses("dest-uri"), name("dest-queue"), name("dest-exchange"), object("dest-queue-args"), false);
         ShovelChanges changes = new ShovelChanges(
-                text("dest-exchange-key"),
+                name("dest-exchange-key"),
                 properties(),
                 flag("dest-add-forward-headers"),
                 flag("dest-add-timestamp-header"));
@@ -158,13 +159,13 @@ public final class ShovelReader {
 
     private From from(AckMode mode) {
         long prefetch = number("src-prefetch-count", PREFETCH, 0, PREFETCH_MAX);
-        String queue = text("src-queue");
+        String queue = name("src-queue");
         Map<String, Object> arguments = object("src-queue-args");
         Place place = queue != null
                 ? new Place.Queue(queue, true, false, arguments)
                 : new Place.Exchange(
-                        Objects.requireNonNullElse(text("src-exchange"), ""),
-                        Objects.requireNonNullElse(text("src-exchange-key"), ""),
+                        Objects.requireNonNullElse(name("src-exchange"), ""),
+                        Objects.requireNonNullElse(name("src-exchange-key"), ""),
                         arguments);
         return new From(
                 addresses("src-uri"),
@@ -244,6 +245,14 @@ public final class ShovelReader {
         }
         faults.add(key + " must be a string, actually was " + given);
         return null;
+    }
+
+    private @Nullable String name(String key) {
+        String name = text(key);
+        if (name != null && !ShortString.fits(name)) {
+            faults.add(key + " is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
+        return name;
     }
 
     private boolean flag(String key) {

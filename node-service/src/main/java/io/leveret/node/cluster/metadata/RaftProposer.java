@@ -143,8 +143,8 @@ final class RaftProposer {
     private void begin(Pending pending, OpId op) {
         byte[] bytes = CommandCodec.encode(new Proposal(op, pending.command));
         if (bytes.length > RaftTuning.COMMAND_BYTES_MAX / 2) {
-            pending.answer.completeExceptionally(
-                    new IllegalArgumentException("a command of " + bytes.length + " bytes is too large"));
+            pending.answer.completeExceptionally(new IllegalArgumentException("a change of " + bytes.length
+                    + " bytes is too large; the limit is " + RaftTuning.COMMAND_BYTES_MAX / 2));
             return;
         }
         pending.bytes = bytes;
