@@ -34,8 +34,8 @@ spring:
     multipart:
       # The HTTP API checks the password before it reads an uploaded file.
       resolve-lazily: true
-      max-file-size: 20MB
-      max-request-size: 20MB
+      max-file-size: 40MB
+      max-request-size: 41MB
   web:
     resources:
       cache:

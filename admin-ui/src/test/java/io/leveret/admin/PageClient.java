@@ -63,6 +63,18 @@ final class PageClient {
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
+    /** Sends a form with the file a.json. */
+    HttpResponse<String> upload(String path, String file) throws IOException, InterruptedException {
+        String part = "--part\r\nContent-Disposition: form-data; name=";
+        String body = part + "\"_csrf\"\r\n\r\n" + token + "\r\n" + part + "\"file\"; filename=\"a.json\"\r\n\r\n"
+                + file + "\r\n--part--\r\n";
+        HttpRequest request = HttpRequest.newBuilder(uri(path))
+                .header("Content-Type", "multipart/form-data; boundary=part")
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
     private URI uri(String path) {
         return URI.create("http://127.0.0.1:" + port + path);
     }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.model.view.BindingView;
-import io.leveret.model.view.ImportReport;
-import io.leveret.model.view.ImportedObject;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.LinkedHashMap;
@@ -224,30 +222,6 @@ class PagesTest extends WithoutBrowserTest {
         HttpResponse<String> users = get("/users");
         assertThat(users.statusCode()).isEqualTo(503);
         assertThat(users.body()).contains("No node answers").contains("no majority");
-    }
-
-    @Test
-    void aDefinitionsFileMayHaveCommentsAndTrailingCommas() throws Exception {
-        logIn("guest", "pw");
-        ImportedObject policy = new ImportedObject(
-                "policies[0]", "/", "ha", ImportedObject.Result.CREATED, List.of("it matches no queue now"));
-        NODE.on("POST /definitions?report=true", request -> FakeNode.json(200, ImportReport.of(true, List.of(policy))));
-        assertThat(upload("\uFEFF{'policies': [{'pattern': '^ha\\.'},],}"))
-                .contains("Imported a.json: 1 created", "policies[0]", "it matches no queue now");
-        assertThat(NODE.changes())
-                .extracting(FakeNode.Received::body)
-                .containsExactly("{\"policies\":[{\"pattern\":\"^ha\\\\.\"}]}");
-        assertThat(upload("{\n'policies'}")).contains("the file is not JSON: line 2, column 11: unexpected");
-    }
-
-    private String upload(String file) throws Exception {
-        String part = "--part\r\nContent-Disposition: form-data; name=";
-        String body = part + "\"_csrf\"\r\n\r\n" + token(get("/definitions").body()) + "\r\n" + part
-                + "\"file\"; filename=\"a.json\"\r\n\r\n" + file + "\r\n--part--\r\n";
-        return page(send(HttpRequest.newBuilder(uri("/definitions"))
-                .header("Content-Type", "multipart/form-data; boundary=part")
-                .POST(HttpRequest.BodyPublishers.ofString(body))
-                .build()));
     }
 
     private void act(String token, Map<String, String> fields) throws Exception {

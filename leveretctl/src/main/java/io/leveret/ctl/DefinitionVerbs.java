@@ -3,12 +3,17 @@ package io.leveret.ctl;
 import io.leveret.ctl.ControlClient.Answer;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
+import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
@@ -17,6 +22,11 @@ import tools.jackson.databind.JsonNode;
 final class DefinitionVerbs {
     private static final String GROUP = "Definitions";
     private static final Pattern NO_VHOST = Pattern.compile("(?i)v(?:irtual )?host '([^']*)' does not exist");
+
+    private static final int PROGRESS_SECONDS = 2;
+
+    /** For smaller imports the output is that of RabbitMQ, however slow the machine is. */
+    private static final int PROGRESS_CHANGES_MIN = 1_000;
 
     private DefinitionVerbs() {}
 
@@ -75,7 +85,7 @@ final class DefinitionVerbs {
                         ? "Importing definitions in JSON from standard input ..."
                         : "Importing definitions in JSON from a file at \"" + call.argument(0) + "\" ...");
         String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
-        Answer answer = call.client().ask("POST", path, read(call, isFromInput));
+        Answer answer = sendWithProgress(call, path, read(call, isFromInput));
         if (!answer.isOk()) {
             Matcher vhost = NO_VHOST.matcher(answer.reason());
             if (answer.reason().lines().count() == 1 && vhost.find()) {
@@ -87,6 +97,30 @@ final class DefinitionVerbs {
             call.print(answer.body().toString());
         } else if (answer.body().isObject()) { // a node of an earlier version sends no report
             show(call, ControlClient.JSON.treeToValue(answer.body(), ImportReport.class));
+        }
+    }
+
+    private static Answer sendWithProgress(Call call, String path, Map<?, ?> definitions) {
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
+        // A question that fails ends only the questions.
+        Future<?> questions = timer.scheduleWithFixedDelay(
+                () -> sayProgress(call), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        try {
+            return call.client().ask("POST", path, definitions);
+        } finally {
+            questions.cancel(true);
+            timer.shutdown();
+        }
+    }
+
+    private static void sayProgress(Call call) {
+        for (JsonNode each : call.client().get("/node/imports")) {
+            ImportProgress progress = ControlClient.JSON.treeToValue(each, ImportProgress.class);
+            if (progress.total() >= PROGRESS_CHANGES_MIN
+                    && !Thread.currentThread().isInterrupted()) {
+                call.say(progress.done() + " of " + progress.total() + " changes are made ...");
+            }
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -42,7 +43,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int NONCE_BYTES = 18;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
 
-    /** About as many objects as a node proposes at a time. */
+    /** About a hundred objects. */
     private static final int IMPORTED_BYTES_PER_TIMEOUT = 16 << 10;
 
     private final List<String> nodes;
@@ -88,6 +89,13 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         byte[] body = checked(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
         return parsed(() -> json.readValue(body, type), path);
+    }
+
+    /** One object, unless its JSON is longer. A tree takes several times the memory of its text. */
+    public Optional<JsonNode> getIfSmall(ControlPath path, int bytesMax) {
+        byte[] body = checked(send(new Call("GET", path, new byte[0], Map.of(), false)))
+                .body();
+        return body.length > bytesMax ? Optional.empty() : Optional.of(parsed(() -> json.readTree(body), path));
     }
 
     @Override
@@ -204,7 +212,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         if (!user.isEmpty()) {
             request.header(ControlSignature.USER_HEADER, user);
         }
-        call.headers().forEach(request::header);
+        // A user may type what no header can carry.
+        call.headers().forEach((name, value) -> request.header(name, value.replaceAll("[^ -~]", "?")));
         return request.build();
     }
 

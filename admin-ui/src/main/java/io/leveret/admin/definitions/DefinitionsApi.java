@@ -11,8 +11,10 @@ import io.leveret.admin.web.ApiProblem;
 import io.leveret.admin.web.JsonBody;
 import io.leveret.admin.web.ListQuery;
 import io.leveret.model.view.DefinitionsView;
+import io.leveret.model.view.ImportProgress;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -61,11 +63,17 @@ class DefinitionsApi {
             HttpServletRequest request) {
         Upload upload = new Upload(
                 vhost == null ? "" : vhost,
-                JsonBody.of(body, "failed_to_parse_json").fields());
+                JsonBody.packed(body, "failed_to_parse_json").fields());
         if (isOn(request, "dry-run") || isOn(request, "dry_run")) {
             return ResponseEntity.ok(upload.dryRun(queries));
         }
         return Answers.of(commands.apply(isOn(request, "report") ? upload.reportedImport() : upload.plainImport()));
+    }
+
+    @GetMapping("/imports")
+    @Needs(Tag.ADMINISTRATOR)
+    List<ImportProgress> imports() {
+        return Upload.underWay(queries);
     }
 
     /** The upload of a web form or of {@code curl -F}. The part with the file may have any name. */

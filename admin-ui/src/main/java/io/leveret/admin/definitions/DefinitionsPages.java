@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.ApiProblem;
 import io.leveret.admin.web.Frame;
@@ -13,7 +14,9 @@ import io.leveret.admin.web.JsonBody;
 import io.leveret.admin.web.Page;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.ImportReport;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Map;
 import org.springframework.http.ResponseEntity;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -27,17 +30,28 @@ import tools.jackson.databind.JsonNode;
 /** Admin &gt; Definitions: exports all definitions to a file, and imports them from one. */
 @Page
 class DefinitionsPages {
+    private static final int REFRESH_SECONDS = 2;
+
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final BackgroundImports background;
 
-    DefinitionsPages(BrokerQueries queries, BrokerCommands commands) {
+    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports background) {
+        this.background = background;
         this.queries = queries;
         this.commands = commands;
     }
 
     @GetMapping("/definitions")
     @Needs(Tag.ADMINISTRATOR)
-    String page(@ModelAttribute("frame") Frame frame, Model model) {
+    String page(@ModelAttribute("frame") Frame frame, Model model, SignedInUser user, HttpServletResponse response) {
+        model.addAllAttributes(background.takeOutcome(user.name()));
+        boolean isAwaited = background.isAwaitedBy(user.name());
+        if (isAwaited) {
+            response.setIntHeader("Refresh", REFRESH_SECONDS);
+        }
+        model.addAttribute("awaited", isAwaited);
+        model.addAttribute("imports", Upload.underWay(queries));
         model.addAttribute("vhosts", frame.vhosts());
         return "definitions/page";
     }
@@ -59,27 +73,36 @@ class DefinitionsPages {
             @RequestParam(defaultValue = "") String into,
             @RequestParam(name = "dry-run", defaultValue = "false") boolean isDryRun,
             @ModelAttribute("frame") Frame frame,
+            SignedInUser user,
             RedirectAttributes flash)
             throws IOException {
-        try {
-            Upload upload = new Upload(
-                    into, JsonBody.of(file.getBytes(), "the file is not JSON").fields());
-            ImportReport report = isDryRun ? upload.dryRun(queries) : imported(upload);
-            String done = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
-            flash.addFlashAttribute("done", done.formatted(file.getOriginalFilename(), report.summary()));
-            flash.addFlashAttribute("report", report);
-        } catch (ApiProblem refused) {
-            flash.addFlashAttribute("refused", String.valueOf(refused.getMessage()));
-        } catch (BrokerRefusedException refused) {
-            JsonNode report = Json.parse(refused.body()).path("report");
-            if (report.isObject()) {
-                flash.addFlashAttribute("report", Json.view(report, ImportReport.class));
-            }
-            flash.addFlashAttribute(
-                    "refused",
-                    report.isObject() ? "Correct the refused objects in the report below." : refused.getMessage());
+        byte[] bytes = file.getBytes();
+        String name = String.valueOf(file.getOriginalFilename());
+        if (!background.start(user.name(), () -> outcome(name, bytes, into, isDryRun))) {
+            flash.addFlashAttribute("refused", "Another import is under way. Send the file again when it has ended.");
         }
         return "redirect:/definitions";
+    }
+
+    private Map<String, Object> outcome(String name, byte[] file, String into, boolean isDryRun) {
+        try {
+            Upload upload = new Upload(
+                    into, JsonBody.packed(file, "the file is not JSON").fields());
+            ImportReport report = isDryRun ? upload.dryRun(queries) : imported(upload);
+            String done = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
+            return Map.of("done", done.formatted(name, report.summary()), "report", report);
+        } catch (ApiProblem refused) {
+            return Map.of("refused", String.valueOf(refused.getMessage()));
+        } catch (BrokerRefusedException refused) {
+            JsonNode report = Json.parse(refused.body()).path("report");
+            return report.isObject()
+                    ? Map.of(
+                            "refused",
+                            "Correct the refused objects in the report below.",
+                            "report",
+                            Json.view(report, ImportReport.class))
+                    : Map.of("refused", String.valueOf(refused.getMessage()));
+        }
     }
 
     private ImportReport imported(Upload upload) {

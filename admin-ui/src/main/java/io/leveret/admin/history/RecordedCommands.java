@@ -1,7 +1,6 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.cluster.BrokerCommands;
-import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.Caller;
@@ -38,7 +37,6 @@ class RecordedCommands implements BrokerCommands {
 
     private final NodeClient nodes;
     private final List<ClusterCache> caches;
-    private final BrokerQueries queries;
     private final Changes changes;
     private final Caller caller;
     private final Clock clock;
@@ -46,7 +44,6 @@ class RecordedCommands implements BrokerCommands {
     RecordedCommands(NodeClient nodes, List<ClusterCache> caches, Changes changes, Caller caller, Clock clock) {
         this.nodes = nodes;
         this.caches = List.copyOf(caches);
-        this.queries = nodes;
         this.changes = changes;
         this.caller = caller;
         this.clock = clock;
@@ -88,7 +85,11 @@ class RecordedCommands implements BrokerCommands {
             return null;
         }
         try {
-            JsonNode object = queries.get(readable.withoutStatistics(), JsonNode.class);
+            JsonNode object = nodes.getIfSmall(readable.withoutStatistics(), JSON_CHARS_MAX)
+                    .orElse(null);
+            if (object == null) {
+                return null;
+            }
             Secrets.hideIn(object);
             String text = object.toString();
             return text.length() > JSON_CHARS_MAX ? null : text;

@@ -7,11 +7,16 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.RawValue;
 
 /** The body of a request, read by {@link LenientJson}. Errors have the texts that clients know from RabbitMQ. */
 public final class JsonBody {
+    /** These take about 100 MB at most. */
+    private static final int VALUES_MAX = 1_000_000;
+
     private final Map<String, Object> fields;
 
     private JsonBody(Map<String, Object> fields) {
@@ -20,17 +25,25 @@ public final class JsonBody {
 
     /** Reads an object. An empty body and {@code null} become an object without fields. */
     public static JsonBody of(byte @Nullable [] body) {
-        return of(body, "not_json");
+        return read(body, "not_json", null);
     }
 
-    /** @param notJson the beginning of the error's reason when the body is not JSON */
-    public static JsonBody of(byte @Nullable [] body, String notJson) {
+    /**
+     * Reads a large object that is only passed on. The elements of its lists stay texts, which take far less memory.
+     *
+     * @param notJson the beginning of the error's reason when the body is not JSON
+     */
+    public static JsonBody packed(byte @Nullable [] body, String notJson) {
+        return read(body, notJson, element -> new RawValue(Json.text(element)));
+    }
+
+    private static JsonBody read(byte @Nullable [] body, String notJson, @Nullable UnaryOperator<Object> packing) {
         if (body == null || body.length == 0) {
             return new JsonBody(new LinkedHashMap<>());
         }
         Object value;
         try {
-            value = LenientJson.read(body);
+            value = LenientJson.read(body, VALUES_MAX, packing);
         } catch (NotJsonException fault) {
             throw ApiProblem.badRequest(notJson + ": " + fault.getMessage());
         }

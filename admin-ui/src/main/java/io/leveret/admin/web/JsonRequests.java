@@ -20,10 +20,13 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * Spring would rebuild the body of a form from its decoded parameters, which changes it. Only definitions can be
  * uploaded as a file in a form.
  *
- * <p>Bound: a body has at most {@value #BODY_BYTES_MAX} bytes, as an uploaded file.
+ * <p>Bound: a body has at most {@value #BODY_BYTES_MAX} bytes, and definitions have {@value #DEFINITIONS_BYTES_MAX}.
  */
 final class JsonRequests extends OncePerRequestFilter {
     static final int BODY_BYTES_MAX = 20 << 20;
+
+    /** About 300,000 bindings. Uploaded files have the same limit. */
+    static final int DEFINITIONS_BYTES_MAX = 40 << 20;
 
     private static final String MULTIPART = MediaType.MULTIPART_FORM_DATA_VALUE;
 
@@ -32,13 +35,21 @@ final class JsonRequests extends OncePerRequestFilter {
         String type = request.getContentType();
         return type != null
                 && type.regionMatches(true, 0, MULTIPART, 0, MULTIPART.length())
-                && request.getRequestURI().startsWith("/api/definitions");
+                && isForDefinitions(request);
+    }
+
+    private static boolean isForDefinitions(HttpServletRequest request) {
+        return request.getRequestURI().startsWith("/api/definitions");
+    }
+
+    private static int bytesMax(HttpServletRequest request) {
+        return isForDefinitions(request) ? DEFINITIONS_BYTES_MAX : BODY_BYTES_MAX;
     }
 
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        if (request.getContentLengthLong() > BODY_BYTES_MAX) {
+        if (request.getContentLengthLong() > bytesMax(request)) {
             response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
             return;
         }
@@ -52,7 +63,7 @@ final class JsonRequests extends OncePerRequestFilter {
 
         @Override
         public ServletInputStream getInputStream() throws IOException {
-            return new BoundedBody(super.getInputStream());
+            return new BoundedBody(super.getInputStream(), bytesMax(this));
         }
 
         @Override
@@ -76,9 +87,11 @@ final class JsonRequests extends OncePerRequestFilter {
     /** A body whose length was not announced. */
     private static final class BoundedBody extends ServletInputStream {
         private final ServletInputStream body;
-        private long left = BODY_BYTES_MAX;
+        private final int bytesMax;
+        private long bytes;
 
-        BoundedBody(ServletInputStream body) {
+        BoundedBody(ServletInputStream body, int bytesMax) {
+            this.bytesMax = bytesMax;
             this.body = body;
         }
 
@@ -97,9 +110,9 @@ final class JsonRequests extends OncePerRequestFilter {
         }
 
         private void count(int read) throws IOException {
-            left -= read;
-            if (left < 0) {
-                throw new IOException("the body has more than " + BODY_BYTES_MAX + " bytes");
+            bytes += read;
+            if (bytes > bytesMax) {
+                throw new IOException("the body has more than " + bytesMax + " bytes");
             }
         }
 

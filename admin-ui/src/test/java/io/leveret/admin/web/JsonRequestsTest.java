@@ -30,18 +30,20 @@ class JsonRequestsTest {
 
     @Test
     void aBodyWithinTheLimitIsRead() throws Exception {
-        assertThat(body(JsonRequests.BODY_BYTES_MAX, true).readAllBytes()).hasSize(JsonRequests.BODY_BYTES_MAX);
+        assertThat(body(JsonRequests.DEFINITIONS_BYTES_MAX, true).readAllBytes())
+                .hasSize(JsonRequests.DEFINITIONS_BYTES_MAX);
     }
 
     @Test
     void aLargerBodyIsRefusedBeforeItIsRead() throws Exception {
-        assertThat(body(JsonRequests.BODY_BYTES_MAX + 1, true).readAllBytes()).isEmpty();
+        assertThat(body(JsonRequests.DEFINITIONS_BYTES_MAX + 1, true).readAllBytes())
+                .isEmpty();
         assertThat(response.getStatus()).isEqualTo(413);
     }
 
     @Test
     void aLargerBodyOfUnknownLengthIsReadUpToTheLimit() throws Exception {
-        InputStream body = body(JsonRequests.BODY_BYTES_MAX + 1, false);
+        InputStream body = body(JsonRequests.DEFINITIONS_BYTES_MAX + 1, false);
         assertThatThrownBy(body::readAllBytes).isInstanceOf(IOException.class);
     }
 }

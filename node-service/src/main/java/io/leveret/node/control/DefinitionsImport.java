@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,11 @@ import tools.jackson.databind.JsonNode;
 final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
 
-    private static final int UNDER_WAY_MAX = 128;
+    /** Half of what a node may have under way, so that its other changes do not wait for room. */
+    private static final int UNDER_WAY_MAX = 512;
+
+    /** A queue is much more work than any other object. */
+    private static final int QUEUES_UNDER_WAY_MAX = 128;
 
     /** A change may be proposed again without harm, so a long import outlasts an election. */
     private static final int ATTEMPTS_MAX = 3;
@@ -90,14 +95,27 @@ final class DefinitionsImport {
 
     /** Makes all objects that are neither refused nor skipped. @param author as events name it */
     DefinitionsImport apply(String author) {
+        return apply(author, made -> {});
+    }
+
+    /** The number of changes that the file needs. */
+    int changes() {
+        return plan.rounds().stream().mapToInt(List::size).sum();
+    }
+
+    /** @param progress hears how many changes are made so far */
+    DefinitionsImport apply(String author, IntConsumer progress) {
+        int made = 0;
         for (List<Step> round : plan.rounds()) {
             int done = 0;
             while (done < round.size()) {
                 boolean isQueue = round.get(done).change() instanceof DefinitionChange.DeclareQueue;
-                int size = isQueue ? Math.min(UNDER_WAY_MAX, 1 + done / PLACED_TOGETHER_DIVISOR) : UNDER_WAY_MAX;
+                int size = isQueue ? Math.min(QUEUES_UNDER_WAY_MAX, 1 + done / PLACED_TOGETHER_DIVISOR) : UNDER_WAY_MAX;
                 List<Step> some = round.subList(done, Math.min(round.size(), done + size));
                 insist(some, author);
                 done += some.size();
+                made += some.size();
+                progress.accept(made);
             }
         }
         isApplied = true;

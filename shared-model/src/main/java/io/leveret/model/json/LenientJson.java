@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,16 +48,33 @@ public final class LenientJson {
 
     private final String text;
     private final Map<String, String> names = new HashMap<>();
+    private final int valuesMax;
+    private final @Nullable UnaryOperator<Object> packing;
+    private int values;
     private int at;
 
-    private LenientJson(String text) {
+    private LenientJson(String text, int valuesMax, @Nullable UnaryOperator<Object> packing) {
+        this.valuesMax = valuesMax;
+        this.packing = packing;
         this.text = text;
         this.at = start();
     }
 
     /** The value of a text in UTF-8. */
     public static @Nullable Object read(byte[] utf8) throws NotJsonException {
+        return read(utf8, Integer.MAX_VALUE, null);
+    }
+
+    /**
+     * The value of a text in UTF-8, in bounded memory. A value can take 30 times as much memory as its text.
+     *
+     * @param valuesMax how many values the result may have, with all inner ones
+     * @param packing replaces each element of the lists in the outermost object by a smaller form, which counts as one value
+     */
+    public static @Nullable Object read(byte[] utf8, int valuesMax, @Nullable UnaryOperator<Object> packing)
+            throws NotJsonException {
         String text = new String(utf8, StandardCharsets.UTF_8);
+        LenientJson json = new LenientJson(text, valuesMax, packing);
         // Invalid bytes became replacement characters, but the text may also contain such characters itself.
         if (text.indexOf(REPLACEMENT) >= 0) {
             CharBuffer valid = CharBuffer.allocate(text.length());
@@ -64,18 +82,21 @@ public final class LenientJson {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(utf8), valid, true)
                     .isError()) {
-                throw new LenientJson(text).fault(valid.position(), "a byte that is not UTF-8");
+                throw json.fault(valid.position(), "a byte that is not UTF-8");
             }
         }
-        return read(text);
+        return json.document();
     }
 
     /** The value of a text. */
     public static @Nullable Object read(String text) throws NotJsonException {
-        LenientJson json = new LenientJson(text);
-        Object value = json.value(0);
-        if (json.next() != END) {
-            throw json.unexpected("the end of the text");
+        return new LenientJson(text, Integer.MAX_VALUE, null).document();
+    }
+
+    private @Nullable Object document() throws NotJsonException {
+        Object value = value(0);
+        if (next() != END) {
+            throw unexpected("the end of the text");
         }
         return value;
     }
@@ -85,6 +106,9 @@ public final class LenientJson {
         int next = next();
         if ((next == '{' || next == '[') && depth == DEPTH_MAX) {
             throw fault(at, "objects and lists are nested more than " + DEPTH_MAX + " deep");
+        }
+        if (++values > valuesMax) {
+            throw fault(at, "there are more than " + valuesMax + " values");
         }
         return switch (next) {
             case '{' -> object(depth + 1);
@@ -117,7 +141,13 @@ public final class LenientJson {
         List<@Nullable Object> elements = new ArrayList<>();
         at++;
         while (next() != ']') {
-            elements.add(value(depth));
+            int before = values;
+            Object element = value(depth);
+            if (packing != null && element != null && depth == 2) {
+                element = packing.apply(element);
+                values = before + 1;
+            }
+            elements.add(element);
             separator(']');
         }
         at++;

@@ -154,4 +154,11 @@ class LenientJsonTest {
             }
         }
     }
+
+    @Test
+    void theValuesAreBoundedAndAPackedElementIsOne() throws Exception {
+        byte[] text = "{'list': [[1, 2], [3, 4]]}".getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> LenientJson.read(text, 7, null)).hasMessageContaining("more than 7 values");
+        assertThat(LenientJson.read(text, 7, Object::toString)).isEqualTo(Map.of("list", List.of("[1, 2]", "[3, 4]")));
+    }
 }

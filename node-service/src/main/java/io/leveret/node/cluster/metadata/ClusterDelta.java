@@ -33,4 +33,9 @@ public record ClusterDelta(
             long incarnation,
             @Nullable QueuePlacement before,
             @Nullable QueuePlacement after) {}
+
+    /** Whether the command has added a binding, which does nothing else. An import brings many thousands of these. */
+    public boolean isNewBinding() {
+        return !definitions().bindingsAdded().isEmpty() && placements().isEmpty() && nodes().isEmpty();
+    }
 }

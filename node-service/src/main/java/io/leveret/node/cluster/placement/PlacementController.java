@@ -163,7 +163,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private void changed(ClusterDelta delta, ClusterImage image) {
-        if (isClosed) {
+        if (isClosed || delta.isNewBinding()) {
             return;
         }
         if (!store.isRaftLeader()) {

@@ -198,7 +198,9 @@ public final class LocalReplicas {
     // ---- metadata
 
     private void changed(ClusterDelta delta, ClusterImage image) {
-        executor.execute(() -> apply(delta, image));
+        if (!delta.isNewBinding()) {
+            executor.execute(() -> apply(delta, image));
+        }
     }
 
     private void apply(ClusterDelta delta, ClusterImage image) {
