@@ -157,10 +157,13 @@ public final class Samples {
                 false,
                 false,
                 52L,
+                Rate.ZERO,
                 20_000L,
                 1L,
+                Rate.ZERO,
                 17_910L,
                 48L,
+                Rate.ZERO,
                 1000L,
                 10,
                 "basic",
@@ -170,7 +173,9 @@ public final class Samples {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of());
+                List.of(),
+                List.of(),
+                Map.of());
     }
 
     public static OverviewView overview() {

@@ -1,5 +1,6 @@
 package io.leveret.ctl;
 
+import io.leveret.model.Plugins;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -17,18 +18,7 @@ final class PluginVerbs {
     private static final List<String> MODES = List.of("--offline", "--online", "--all");
 
     /** The plugins of RabbitMQ whose functions Leveret has. */
-    private static final List<String> PARTS = List.of(
-            "rabbitmq_auth_mechanism_ssl",
-            "rabbitmq_consistent_hash_exchange",
-            "rabbitmq_delayed_message_exchange",
-            "rabbitmq_event_exchange",
-            "rabbitmq_federation",
-            "rabbitmq_federation_management",
-            "rabbitmq_management",
-            "rabbitmq_management_agent",
-            "rabbitmq_prometheus",
-            "rabbitmq_shovel",
-            "rabbitmq_shovel_management");
+    private static final List<String> PARTS = Plugins.BUILT_IN;
 
     private PluginVerbs() {}
 

@@ -253,6 +253,7 @@ final class Broker {
         return new BrokerControl.Parts(
                 store,
                 replicas,
+                journal,
                 queues,
                 vhosts,
                 authenticator,

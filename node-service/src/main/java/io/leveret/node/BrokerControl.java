@@ -18,6 +18,7 @@ import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.LedQueues;
 import io.leveret.node.control.ListenerCertificates;
+import io.leveret.node.journal.Journal;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.QueueChurn;
@@ -47,6 +48,7 @@ final class BrokerControl {
     record Parts(
             MetadataStore store,
             LocalReplicas replicas,
+            Journal journal,
             QueueDirectory queues,
             VirtualHosts vhosts,
             Authenticator authenticator,
@@ -75,7 +77,9 @@ final class BrokerControl {
                 parts.disk::isLow,
                 parts.diskDeadline::isHanging,
                 parts.disk::freeBytes,
-                parts.disk::lowBytes);
+                parts.disk::lowBytes,
+                parts.replicas.budget()::bytes,
+                parts.journal::statistics);
         QueueChurn churn = new QueueChurn(config.nodeName(), parts.vhosts::queueDeclares);
         parts.store.addListener(churn);
         LocalFigures figures = new LocalFigures(

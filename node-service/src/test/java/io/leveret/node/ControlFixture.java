@@ -156,6 +156,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 new BrokerControl.Parts(
                         store,
                         replicas,
+                        journal,
                         queues,
                         vhosts,
                         authenticator,

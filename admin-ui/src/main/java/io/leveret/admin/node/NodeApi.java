@@ -13,6 +13,7 @@ import io.leveret.admin.web.Json;
 import io.leveret.admin.web.ListQuery;
 import io.leveret.admin.web.SampleWindows;
 import io.leveret.model.view.FeatureView;
+import io.leveret.model.view.MemoryParts;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
@@ -43,7 +44,7 @@ class NodeApi {
     Object nodes(HttpServletRequest request) {
         return ListQuery.whole(request)
                 .apply(queries.list(SampleWindows.of(request, ControlPath.of("nodes")), NodeView.class).stream()
-                        .map(node -> shown(node, false))
+                        .map(node -> shown(node, "true".equals(request.getParameter("memory"))))
                         .toList());
     }
 
@@ -61,7 +62,7 @@ class NodeApi {
     @Needs(Tag.MONITORING)
     Object memory(@PathVariable String name) {
         Map<String, Object> memory = find(ControlPath.of("nodes", name)).memory();
-        return Map.of("memory", memory == null ? "not_available" : memory);
+        return Map.of("memory", memory == null ? "not_available" : MemoryParts.completed(memory));
     }
 
     private NodeView find(ControlPath path) {
@@ -74,8 +75,12 @@ class NodeApi {
         if (shown.remove("counters") instanceof ObjectNode counters) {
             shown.setAll(counters);
         }
-        if (!withMemory) {
-            shown.remove("memory");
+        if (shown.remove("io_times") instanceof ObjectNode times) {
+            shown.setAll(times);
+        }
+        shown.remove("memory");
+        if (withMemory && node.memory() != null) {
+            shown.set("memory", Json.tree(MemoryParts.completed(node.memory())));
         }
         return shown;
     }

@@ -14,11 +14,18 @@ import java.util.Map;
 public record NodeDetail(NodeView node) {
     /** Readable names for the keys of the memory breakdown. */
     private static final Map<String, String> MEMORY = Map.of(
-            "other_proc", "Heap in use",
-            "allocated_unused", "Heap kept for later",
-            "binary", "Buffers outside the heap",
-            "code", "Code and classes",
-            "other_system", "The rest of the process");
+            "queue_procs",
+            "Messages in queues",
+            "other_proc",
+            "Heap in use otherwise",
+            "allocated_unused",
+            "Heap kept for later",
+            "binary",
+            "Buffers outside the heap",
+            "code",
+            "Code and classes",
+            "other_system",
+            "The rest of the process");
 
     private static final Map<String, String> COUNTERS = Map.ofEntries(
             Map.entry("connection_created", "Connections opened"),
@@ -29,8 +36,10 @@ public record NodeDetail(NodeView node) {
             Map.entry("queue_created", "Queues created here"),
             Map.entry("queue_deleted", "Queues deleted here"),
             Map.entry("gc_num", "Garbage collections"),
-            Map.entry("io_read_count", "Reads"),
-            Map.entry("io_write_count", "Writes"),
+            Map.entry("io_read_count", "Records read from the journal"),
+            Map.entry("io_write_count", "Writes to the journal"),
+            Map.entry("io_sync_count", "Fsyncs of the journal"),
+            Map.entry("msg_store_write_count", "Records written to the journal"),
             Map.entry("io_read_bytes", "Bytes read from disk"),
             Map.entry("io_write_bytes", "Bytes written to disk"));
 
@@ -51,6 +60,8 @@ public record NodeDetail(NodeView node) {
                             name.endsWith("_bytes")
                                     ? Words.bytes(Math.round(count.perSecond()))
                                     : Words.rate(count.perSecond()))));
+            // The other counters are only there for tools that expect them.
+            list.removeIf(counter -> !COUNTERS.containsValue(counter.name()));
             list.sort(Comparator.comparing(Counter::name));
         }
         return list;

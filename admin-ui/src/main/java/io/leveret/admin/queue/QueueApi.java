@@ -10,6 +10,7 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.Answers;
 import io.leveret.admin.web.Api;
 import io.leveret.admin.web.ApiProblem;
+import io.leveret.admin.web.Json;
 import io.leveret.admin.web.JsonBody;
 import io.leveret.admin.web.ListQuery;
 import io.leveret.admin.web.SampleWindows;
@@ -33,6 +34,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
+import tools.jackson.databind.JsonNode;
 
 /** /api/queues. */
 @Api
@@ -63,8 +65,8 @@ class QueueApi {
 
     @GetMapping("/queues/{vhost}/{name}")
     Object queue(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        QueueView queue = ApiProblem.found(queries.find(
-                SampleWindows.of(request, listPath(request, QueueMutations.path(vhost, name))), QueueView.class));
+        JsonNode queue = ApiProblem.found(queries.find(
+                SampleWindows.of(request, listPath(request, QueueMutations.path(vhost, name))), JsonNode.class));
         return ListQuery.columns(
                 request, WithoutStatistics.isWanted(request) ? WithoutStatistics.of(queue, request) : queue);
     }
@@ -174,7 +176,7 @@ class QueueApi {
     private static List<?> shown(List<QueueView> queues, HttpServletRequest request) {
         return WithoutStatistics.isWanted(request)
                 ? queues.stream()
-                        .map(queue -> WithoutStatistics.of(queue, request))
+                        .map(queue -> WithoutStatistics.of(Json.tree(queue), request))
                         .toList()
                 : queues;
     }

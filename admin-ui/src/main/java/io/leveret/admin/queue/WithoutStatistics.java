@@ -1,7 +1,5 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.Json;
-import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -37,8 +35,8 @@ final class WithoutStatistics {
         return "true".equals(request.getParameter("enable_queue_totals"));
     }
 
-    static JsonNode of(QueueView queue, HttpServletRequest request) {
-        JsonNode all = Json.tree(queue);
+    static JsonNode of(JsonNode all, HttpServletRequest request) {
+
         ObjectNode some = JsonNodeFactory.instance.objectNode();
         PLAIN.forEach(key -> copy(all, some, key));
         if (isWithTotals(request)) {

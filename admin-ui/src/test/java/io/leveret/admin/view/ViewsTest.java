@@ -56,13 +56,12 @@ class ViewsTest {
             "incoming",
             "deliveries",
             "release_series_support_status",
-            "applications",
             "contexts",
             "ra_open_file_metrics",
             "cluster_links",
             "metrics_gc_queue_length");
 
-    /** Counters of the Erlang runtime, and rates of figures that hardly change. */
+    /** Counters of the Erlang runtime. */
     private static final Set<String> LEFT_OUT_STARTS =
             Set.of("gc_", "context_switches", "io_", "mnesia_", "msg_store_", "queue_index_");
 
@@ -75,10 +74,7 @@ class ViewsTest {
                     "channel_closed",
                     "queue_declared",
                     "queue_created",
-                    "queue_deleted",
-                    "fd_used_details",
-                    "sockets_used_details",
-                    "proc_used_details"));
+                    "queue_deleted"));
 
     /** Fields that Leveret adds, for the copies of queues and the roles of nodes. */
     private static final Set<String> ADDED =

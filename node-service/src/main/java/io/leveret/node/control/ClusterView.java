@@ -171,7 +171,9 @@ final class ClusterView {
                 .filter(Objects::nonNull)
                 .map(QueueOwner::toString)
                 .collect(Collectors.toSet());
-        return scope.figures().report(parts, led, owners, selection.windows).toCompletableFuture();
+        return scope.figures()
+                .report(parts, led, owners, selection.queue, selection.windows)
+                .toCompletableFuture();
     }
 
     private List<QueueFault> faults(Selection selection) {

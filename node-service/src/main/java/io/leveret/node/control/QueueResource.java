@@ -116,7 +116,8 @@ final class QueueResource {
                         && consumer.queue().vhost().equals(name.vhost().value()))
                 .forEach(consumers::add);
         Map<NodeName, MirrorProgress> progress = isPlain ? Map.of() : progress(cluster, image, name);
-        return Answer.of(views.view(queue, progress, isPlain ? null : consumers));
+        QueueView view = views.view(queue, progress, isPlain ? null : consumers);
+        return Answer.of(isPlain ? view : QueueDetails.of(view, reports));
     }
 
     private Map<NodeName, MirrorProgress> progress(ClusterView cluster, ClusterImage image, QueueName name) {

@@ -66,6 +66,7 @@ final class Totals {
                 null,
                 null,
                 null,
+                null,
                 report.figures(),
                 report.churn(),
                 report.counters(),

@@ -90,7 +90,7 @@ public final class FileJournal implements Journal {
         counters = new GroupCounters(clock);
         log = new WriteAheadLog(storage, buffer, settings, counters);
         background = new Background(storage, log, buffer, settings, clock, new BackgroundCallbacks());
-        reader = new JournalReader(buffer, background::find);
+        reader = new JournalReader(buffer, background::find, clock);
     }
 
     /** Opens the journal of a folder and creates the folder if necessary. Call {@link #recover} next. */
@@ -403,10 +403,12 @@ public final class FileJournal implements Journal {
                 buffer.bytes(),
                 counters.groups(),
                 counters.bytes(),
+                counters.writeNanos(),
                 counters.fsyncs(),
                 counters.nanos(),
                 counters.micros(),
                 reader.records(),
+                reader.nanos(),
                 background.copiedBytes(),
                 background.releasedFiles(),
                 buffer.waitingBytes(),

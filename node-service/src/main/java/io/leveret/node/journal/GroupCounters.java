@@ -10,6 +10,7 @@ final class GroupCounters {
     private final long[] micros = new long[BUCKETS];
     private volatile long groups;
     private volatile long bytes;
+    private volatile long writeNanos;
     private volatile long fsyncs;
     private volatile long nanos;
 
@@ -21,7 +22,8 @@ final class GroupCounters {
         return clock.nanoTime();
     }
 
-    void group(long groupBytes) {
+    void group(long groupBytes, long took) {
+        writeNanos = writeNanos + took;
         bytes = bytes + groupBytes;
         groups = groups + 1;
     }
@@ -39,6 +41,10 @@ final class GroupCounters {
 
     long bytes() {
         return bytes;
+    }
+
+    long writeNanos() {
+        return writeNanos;
     }
 
     long fsyncs() {

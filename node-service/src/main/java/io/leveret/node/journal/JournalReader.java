@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -33,8 +34,11 @@ final class JournalReader {
     private final FileWindow window = new FileWindow();
     private final ConcurrentLinkedQueue<Job> jobs = new ConcurrentLinkedQueue<>();
     private final LongAdder records = new LongAdder();
+    private final LongAdder nanos = new LongAdder();
+    private final NodeClock clock;
 
-    JournalReader(AppendBuffer buffer, Files files) {
+    JournalReader(AppendBuffer buffer, Files files, NodeClock clock) {
+        this.clock = clock;
         this.buffer = buffer;
         this.files = files;
     }
@@ -56,9 +60,11 @@ final class JournalReader {
         }
         ReadCallback callback = job.callback;
         if (callback != null) {
+            long start = clock.nanoTime();
             for (int i = 0; i < job.positions.length; i++) {
                 answer(job, i, callback);
             }
+            nanos.add(clock.nanoTime() - start);
             records.add(job.positions.length);
             callback.finished();
         }
@@ -115,6 +121,10 @@ final class JournalReader {
         }
         long perRecord = last == index ? 0 : (positions[last] - from) / (last - index);
         return (int) Math.min(FileWindow.BYTES, positions[last] - from + perRecord);
+    }
+
+    long nanos() {
+        return nanos.sum();
     }
 
     long records() {

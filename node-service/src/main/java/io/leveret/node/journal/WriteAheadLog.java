@@ -99,12 +99,14 @@ final class WriteAheadLog {
             return false;
         }
         long bytes = 0;
+        long start = counters.now();
         while (groupWritten < group.size()) {
             Chunk chunk = group.get(groupWritten);
             bytes += chunk.used;
             write(chunk);
             groupWritten++;
         }
+        long took = counters.now() - start;
         long end = group.get(group.size() - 1).end();
         buffer.written();
         WalFile file = current;
@@ -113,7 +115,7 @@ final class WriteAheadLog {
         }
         group = List.of();
         durable = end;
-        counters.group(bytes);
+        counters.group(bytes, took);
         return true;
     }
 

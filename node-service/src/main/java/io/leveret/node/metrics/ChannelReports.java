@@ -1,11 +1,13 @@
 package io.leveret.node.metrics;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionReference;
 import io.leveret.model.view.ConsumerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Count;
 import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.model.view.QueueTraffic;
 import io.leveret.node.amqp.server.ChannelStatistics;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -95,14 +97,7 @@ final class ChannelReports {
                                 new ConsumerView.QueueReference(
                                         consumer.queue().value(),
                                         consumer.queue().vhost().value()),
-                                new ConsumerView.ChannelReference(
-                                        channel.name(),
-                                        channel.number(),
-                                        node,
-                                        channel.user(),
-                                        channel.connectionName(),
-                                        channel.peerHost(),
-                                        channel.peerPort()),
+                                reference(channel),
                                 !consumer.isNoAck(),
                                 consumer.isExclusive(),
                                 true,
@@ -110,5 +105,56 @@ final class ChannelReports {
                                 consumer.prefetch(),
                                 ViewValues.withoutNulls(consumer.arguments()))))
                 .toList();
+    }
+
+    private ConsumerView.ChannelReference reference(ChannelStatistics channel) {
+        return new ConsumerView.ChannelReference(
+                channel.name(),
+                channel.number(),
+                node,
+                channel.user(),
+                channel.connectionName(),
+                channel.peerHost(),
+                channel.peerPort());
+    }
+
+    /** What these channels have given to a queue and taken from it. An exchange occurs once for each channel. */
+    QueueTraffic traffic(List<ChannelStatistics> channels, QueueName queue) {
+        List<ChannelView.Publishing> incoming = new ArrayList<>();
+        List<QueueTraffic.Deliveries> deliveries = new ArrayList<>();
+        for (ChannelStatistics channel : channels) {
+            if (channel.vhost().equals(queue.vhost().value())) {
+                channel.copies().stream()
+                        .filter(each -> each.queue().equals(queue.value()))
+                        .forEach(each -> incoming.add(incoming(channel, each)));
+                channel.deliveries().stream()
+                        .filter(each -> each.queue().equals(queue.value()))
+                        .forEach(each -> deliveries.add(deliveries(channel, each)));
+            }
+        }
+        return new QueueTraffic(incoming, deliveries);
+    }
+
+    private ChannelView.Publishing incoming(ChannelStatistics channel, ChannelStatistics.Copies copies) {
+        Map<Counter, Count> counts = new EnumMap<>(Counter.class);
+        String id = channel.name() + " by " + copies.exchange() + " to " + copies.queue();
+        rates.count(counts, id, Counter.PUBLISH, copies.count());
+        return new ChannelView.Publishing(
+                new ChannelView.ExchangeReference(copies.exchange(), channel.vhost()), new MessageStats(counts));
+    }
+
+    private QueueTraffic.Deliveries deliveries(ChannelStatistics channel, ChannelStatistics.Deliveries taken) {
+        Map<Counter, Count> counts = new EnumMap<>(Counter.class);
+        String id = channel.name() + " from " + taken.queue();
+        long given = taken.delivered() + taken.deliveredNoAck() + taken.got() + taken.gotNoAck();
+        rates.count(counts, id, Counter.ACK, taken.acked());
+        rates.count(counts, id, Counter.DELIVER, taken.delivered());
+        rates.count(counts, id, Counter.DELIVER_NO_ACK, taken.deliveredNoAck());
+        rates.count(counts, id, Counter.GET, taken.got());
+        rates.count(counts, id, Counter.GET_NO_ACK, taken.gotNoAck());
+        rates.count(counts, id, Counter.GET_EMPTY, taken.gotEmpty());
+        rates.count(counts, id, Counter.REDELIVER, taken.redelivered());
+        rates.count(counts, id, Counter.DELIVER_GET, given);
+        return new QueueTraffic.Deliveries(reference(channel), new MessageStats(counts));
     }
 }

@@ -66,12 +66,17 @@ public final class LocalFigures {
      *
      * @param led the queues that this node leads, of the requested ones
      * @param owners ids of connections; the report names those that are open here
+     * @param single the queue whose traffic is wanted
      * @param windows the figures whose earlier values are wanted
      */
     public CompletionStage<NodeReport> report(
-            Set<Part> parts, Collection<QueueName> led, Set<String> owners, Map<Window.Figures, Window> windows) {
+            Set<Part> parts,
+            Collection<QueueName> led,
+            Set<String> owners,
+            @Nullable QueueName single,
+            Map<Window.Figures, Window> windows) {
         return new LocalReport(facts, connections, queues, queueChurn, clock, isPaused, rates.with(windows))
-                .with(parts, led, owners);
+                .with(parts, led, owners, single);
     }
 
     /** The name, limits and alarms of this node. */

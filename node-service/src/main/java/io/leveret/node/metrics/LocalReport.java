@@ -65,8 +65,10 @@ final class LocalReport {
      *
      * @param led the queues that this node leads, of the requested ones
      * @param owners ids of connections; the report names those that are open here
+     * @param single the queue whose traffic is wanted
      */
-    CompletionStage<NodeReport> with(Set<Part> parts, Collection<QueueName> led, Set<String> owners) {
+    CompletionStage<NodeReport> with(
+            Set<Part> parts, Collection<QueueName> led, Set<String> owners, @Nullable QueueName single) {
         CompletionStage<@Nullable List<QueueReport>> queueReports =
                 parts.contains(Part.QUEUES) ? queueReports(led) : none();
         CompletionStage<@Nullable List<ConnectionStatistics>> open =
@@ -98,10 +100,11 @@ final class LocalReport {
                                         : list.stream()
                                                 .flatMap(each -> channelReports.consumers(each).stream())
                                                 .toList(),
+                                list == null || single == null ? null : channelReports.traffic(list, single),
                                 parts.contains(Part.NODE) ? process.now(connections.size()) : null,
                                 parts.contains(Part.NODE) ? churn() : null,
                                 parts.contains(Part.NODE) ? process.counters() : null,
-                                parts.contains(Part.NODE) ? ProcessFigures.memory() : null,
+                                parts.contains(Part.NODE) ? process.memory() : null,
                                 parts.contains(Part.EXCHANGES) && list != null ? exchanges.reports(list) : null,
                                 facts.version(),
                                 isPaused.getAsBoolean(),

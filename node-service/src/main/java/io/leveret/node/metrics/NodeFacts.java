@@ -1,16 +1,19 @@
 package io.leveret.node.metrics;
 
+import io.leveret.node.journal.JournalStatistics;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Facts about a node that are not counters.
+ * Facts about a node, and the sources of its figures.
  *
  * @param isMemoryLow the memory alarm
  * @param isDiskLow the disk alarm
  * @param isDiskHanging whether the disk does not answer
+ * @param bodyBytes the bodies of messages that queues have in memory
  */
 public record NodeFacts(
         String node,
@@ -25,7 +28,9 @@ public record NodeFacts(
         BooleanSupplier isDiskLow,
         BooleanSupplier isDiskHanging,
         LongSupplier diskFreeBytes,
-        LongSupplier diskLowBytes) {
+        LongSupplier diskLowBytes,
+        LongSupplier bodyBytes,
+        Supplier<JournalStatistics> journal) {
     /** The RabbitMQ version whose interfaces Leveret implements. */
     public static final String COMPATIBLE_VERSION = "3.10.8";
 }

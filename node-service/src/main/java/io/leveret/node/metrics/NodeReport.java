@@ -6,6 +6,7 @@ import io.leveret.model.view.ConnectionReference;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.NodeFigures;
+import io.leveret.model.view.QueueTraffic;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The report of one node to the node that answers a client. Parts that were not requested are null.
  *
  * @param queues the queues that the node leads
+ * @param traffic what the node's channels do with the queue, if a single one was requested
  * @param churn numbers of connections, channels and queues that were created and deleted
  * @param owners open connections that own exclusive queues, by id
  * @param memory the use of the memory, in bytes
@@ -29,6 +31,7 @@ public record NodeReport(
         @Nullable List<ConnectionView> connections,
         @Nullable List<ChannelView> channels,
         @Nullable List<ConsumerReport> consumers,
+        @Nullable QueueTraffic traffic,
         @Nullable NodeFigures figures,
         @Nullable CounterSet churn,
         @Nullable CounterSet counters,
@@ -48,6 +51,7 @@ public record NodeReport(
                 connections,
                 channels,
                 consumers,
+                traffic,
                 figures,
                 churn,
                 counters,

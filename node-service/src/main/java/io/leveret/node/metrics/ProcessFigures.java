@@ -1,10 +1,15 @@
 package io.leveret.node.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.leveret.model.Plugins;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.NamedFeature;
 import io.leveret.model.view.NodeFigures;
+import io.leveret.model.view.NodeFigures.Application;
+import io.leveret.model.view.Rate;
 import io.leveret.model.view.Window;
+import io.leveret.node.amqp.server.AcceptLimit;
+import io.leveret.node.journal.JournalStatistics;
 import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
@@ -13,6 +18,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,12 +32,7 @@ public final class ProcessFigures {
             new NamedFeature("AMQPLAIN", "QPid AMQPLAIN mechanism", true));
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final Path IO = Path.of("/proc/self/io");
-    /** Counters of the views, and their names in the files of Linux. */
-    private static final Map<String, String> IO_COUNTERS = Map.of(
-            "io_read_count", "syscr",
-            "io_write_count", "syscw",
-            "io_read_bytes", "read_bytes",
-            "io_write_bytes", "write_bytes");
+    private static final double NANOS_PER_MILLI = 1e6;
 
     private static final long THREADS_MAX = 1_048_576;
 
@@ -49,6 +50,8 @@ public final class ProcessFigures {
         long memory = facts.memoryUsedBytes().getAsLong();
         long free = facts.diskFreeBytes().getAsLong();
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        long files = system.getOpenFileDescriptorCount();
+        long threads = ManagementFactory.getThreadMXBean().getThreadCount();
         return new NodeFigures(
                 Long.toString(ProcessHandle.current().pid()),
                 TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - facts.startedNanos()),
@@ -63,11 +66,14 @@ public final class ProcessFigures {
                 facts.diskLowBytes().getAsLong(),
                 facts.isDiskLow().getAsBoolean(),
                 facts.isDiskHanging().getAsBoolean(),
-                system.getOpenFileDescriptorCount(),
+                files,
+                rates.gauge(Window.Figures.NODES, facts.node(), "fd_used", files),
                 system.getMaxFileDescriptorCount(),
                 (long) sockets,
-                system.getMaxFileDescriptorCount(),
-                (long) ManagementFactory.getThreadMXBean().getThreadCount(),
+                rates.gauge(Window.Figures.NODES, facts.node(), "sockets_used", sockets),
+                AcceptLimit.socketsMax(system.getMaxFileDescriptorCount()),
+                threads,
+                rates.gauge(Window.Figures.NODES, facts.node(), "proc_used", threads),
                 THREADS_MAX,
                 facts.netTickSeconds(),
                 "basic",
@@ -75,17 +81,61 @@ public final class ProcessFigures {
                 facts.data().toString(),
                 facts.logFiles(),
                 List.of(),
-                List.of(),
+                Plugins.BUILT_IN,
                 LocalFigures.EXCHANGE_TYPES,
-                MECHANISMS);
+                MECHANISMS,
+                applications(),
+                ioTimes());
     }
 
-    /** The counters of the process since its start. Counters that the system does not provide are left out. */
+    private List<Application> applications() {
+        List<Application> all = new ArrayList<>();
+        all.add(new Application("leveret", "Leveret", facts.version()));
+        all.add(new Application("rabbit", "The RabbitMQ whose interfaces Leveret has", NodeFacts.COMPATIBLE_VERSION));
+        Plugins.BUILT_IN.forEach(
+                name -> all.add(new Application(name, "A part of Leveret", NodeFacts.COMPATIBLE_VERSION)));
+        return all;
+    }
+
+    private Map<String, Object> ioTimes() {
+        JournalStatistics journal = facts.journal().get();
+        Map<String, Object> times = new LinkedHashMap<>();
+        putTime(times, "io_read_avg_time", journal.readRecords(), journal.readNanos());
+        putTime(times, "io_write_avg_time", journal.groups(), journal.writeNanos());
+        putTime(times, "io_sync_avg_time", journal.fsyncs(), journal.fsyncNanos());
+        putTime(times, "io_seek_avg_time", 0, 0);
+        return times;
+    }
+
+    /** Adds the mean milliseconds since the start. Their "rate" is the mean since the last reading. */
+    private void putTime(Map<String, Object> times, String name, long count, long nanos) {
+        Rate recentCount = rates.counter(Window.Figures.NODES, facts.node(), name + " count", count);
+        Rate recentNanos = rates.counter(Window.Figures.NODES, facts.node(), name + " nanos", nanos);
+        times.put(name, meanMillis((double) nanos, (double) count));
+        times.put(name + "_details", new Rate(meanMillis(recentNanos.rate(), recentCount.rate())));
+    }
+
+    private static double meanMillis(double nanos, double count) {
+        return count == 0 ? 0 : nanos / count / NANOS_PER_MILLI;
+    }
+
+    /** The counters of the process since its start. Those of the disk are the same as for Prometheus. */
     CounterSet counters() {
-        return rates.counters(facts.node(), counts());
+        JournalStatistics journal = facts.journal().get();
+        Map<String, Long> counts = counts();
+        counts.put("io_read_count", journal.readRecords());
+        counts.put("io_write_count", journal.groups());
+        counts.put("io_write_bytes", journal.writtenBytes() + journal.copiedBytes());
+        counts.put("io_sync_count", journal.fsyncs());
+        // Each read and write names its offset, and there is no cache of file handles.
+        counts.put("io_seek_count", 0L);
+        counts.put("io_reopen_count", 0L);
+        counts.put("msg_store_read_count", journal.readRecords());
+        counts.put("msg_store_write_count", journal.appendedRecords());
+        return rates.counters(facts.node(), counts);
     }
 
-    /** The same counters without rates, by their names in the views. */
+    /** What Java and the system count, by their names in the views. */
     public static Map<String, Long> counts() {
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put(
@@ -94,18 +144,12 @@ public final class ProcessFigures {
                         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                         .filter(count -> count > 0)
                         .sum());
-        Map<String, Long> io = numbers(IO);
-        IO_COUNTERS.forEach((name, word) -> {
-            Long value = io.get(word);
-            if (value != null) {
-                counts.put(name, value);
-            }
-        });
+        counts.put("io_read_bytes", numbers(IO).getOrDefault("read_bytes", 0L));
         return counts;
     }
 
     /** The use of the process's memory, in bytes. */
-    static Map<String, Object> memory() {
+    Map<String, Object> memory() {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         MemoryUsage other = ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage();
         long buffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
@@ -116,7 +160,10 @@ public final class ProcessFigures {
         Map<String, Object> memory = new LinkedHashMap<>();
         memory.put("binary", buffers);
         memory.put("code", other.getUsed());
-        memory.put("other_proc", heap.getUsed());
+        // Several queues may count the same body.
+        long bodies = Math.min(heap.getUsed(), facts.bodyBytes().getAsLong());
+        memory.put("queue_procs", bodies);
+        memory.put("other_proc", heap.getUsed() - bodies);
         memory.put("allocated_unused", Math.max(0, heap.getCommitted() - heap.getUsed()));
         memory.put("other_system", Math.max(0, resident - heap.getCommitted() - other.getCommitted() - buffers));
         memory.put("strategy", "rss");

@@ -24,6 +24,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.control.ClusterView.Selection;
 import io.leveret.node.control.LedQueues.MirrorProgress;
+import io.leveret.node.journal.JournalStatistics;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.NodeReport;
@@ -169,7 +170,9 @@ class PeersTest {
                 () -> false,
                 () -> false,
                 () -> 2,
-                () -> 1);
+                () -> 1,
+                () -> 0,
+                () -> new JournalStatistics(0, 0, 0, 0, 0, 0, 0, new long[0], 0, 0, 0, 0, 0, 0, 0, 0, false, false));
         return new LocalFigures(facts, amqp.connections(), null, new QueueChurn(SELF, () -> 0), clock, () -> false);
     }
 

@@ -30,7 +30,7 @@ public record ExchangeView(
     public record Incoming(
             @JsonProperty("channel_details") ConsumerView.ChannelReference channel, MessageStats stats) {}
 
-    /** Always empty, because messages are not counted by queue. Only in the answer for a single exchange. */
+    /** Always empty, as in RabbitMQ by default. Only in the answer for a single exchange. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public @Nullable List<Object> outgoing() {
         return incoming == null ? null : List.of();

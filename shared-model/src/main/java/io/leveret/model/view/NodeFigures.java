@@ -3,12 +3,14 @@ package io.leveret.model.view;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The figures that a running node reports. All are absent for a node that is down.
  *
  * @param isDiskHanging Leveret's addition: whether its disk does not answer
+ * @param ioTimes the mean times of the disk; the HTTP API shows them beside the other figures
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeFigures(
@@ -26,10 +28,13 @@ public record NodeFigures(
         @JsonProperty("disk_free_alarm") @Nullable Boolean isDiskAlarm,
         @JsonProperty("disk_hangs") @Nullable Boolean isDiskHanging,
         @JsonProperty("fd_used") @Nullable Long filesUsed,
+        @JsonProperty("fd_used_details") @Nullable Rate filesUsedRate,
         @JsonProperty("fd_total") @Nullable Long filesTotal,
         @JsonProperty("sockets_used") @Nullable Long socketsUsed,
+        @JsonProperty("sockets_used_details") @Nullable Rate socketsUsedRate,
         @JsonProperty("sockets_total") @Nullable Long socketsTotal,
         @JsonProperty("proc_used") @Nullable Long threadsUsed,
+        @JsonProperty("proc_used_details") @Nullable Rate threadsUsedRate,
         @JsonProperty("proc_total") @Nullable Long threadsTotal,
         @JsonProperty("net_ticktime") @Nullable Integer netTicktime,
         @JsonProperty("rates_mode") @Nullable String ratesMode,
@@ -39,4 +44,9 @@ public record NodeFigures(
         @JsonProperty("config_files") @Nullable List<String> configFiles,
         @JsonProperty("enabled_plugins") @Nullable List<String> enabledPlugins,
         @JsonProperty("exchange_types") @Nullable List<NamedFeature> exchangeTypes,
-        @JsonProperty("auth_mechanisms") @Nullable List<NamedFeature> authMechanisms) {}
+        @JsonProperty("auth_mechanisms") @Nullable List<NamedFeature> authMechanisms,
+        @Nullable List<Application> applications,
+        @JsonProperty("io_times") @Nullable Map<String, Object> ioTimes) {
+    /** A part of the program. Monitoring tools find the version of a broker at the one that is named {@code rabbit}. */
+    public record Application(String name, String description, String version) {}
+}

@@ -320,7 +320,6 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
         }
     }
 
-    /** The socket accepts more bytes again. */
     void writable() {
         drain();
         consumers.writable();
@@ -347,6 +346,7 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
                 publisher.isConfirm(),
                 counters.report(),
                 counters.exchanges.snapshot(),
+                publisher.copies(),
                 counters.deliveries(),
                 consumers.statistics());
     }

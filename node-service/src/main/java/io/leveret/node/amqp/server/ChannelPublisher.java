@@ -15,10 +15,10 @@ import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.runtime.SerialExecutor;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -42,12 +42,15 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     private final long serial;
     private final PublisherConfirms confirms;
     /** The queues that this channel has published to: they are told when it closes. */
-    private final Set<QueueHandle> queues = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<QueueHandle, CopyCounts> queues = new IdentityHashMap<>();
 
     private int sweptAt = QUEUES_SWEPT_AT_MIN;
 
     @Nullable
     private QueueHandle lastQueue;
+
+    /** The counts of the last queue, so that a publish needs no look-up for them. */
+    private CopyCounts lastCopies = new CopyCounts("");
 
     /** The exchange of the last publish in this batch, for which the write permission was checked. */
     @Nullable
@@ -198,8 +201,9 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         for (int i = 0; i < targets.size(); i++) {
             QueueHandle queue = targets.get(i);
             if (queue != lastQueue) {
-                remember(queue);
+                remember(queue, message.exchange());
             }
+            lastCopies.published(message.exchange());
             queue.publish(this, number, message);
         }
         for (ReplyAddress each : routed.replies()) {
@@ -213,7 +217,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     /** Settles messages for a transaction. The queue answers as it answers a publish. */
     void settle(QueueHandle queue, RunSet ids) {
         long number = confirms.open(RUN_BYTES * ids.runCount());
-        remember(queue);
+        remember(queue, "");
         queue.settle(this, number, ids);
         confirms.routed(number, 1);
         planBatchEnd();
@@ -313,11 +317,31 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
                         : new BasicMethod.Nack(deliveryTag, isMultiple, true));
     }
 
-    private void remember(QueueHandle queue) {
+    /** What this channel has published to each queue, for at most {@link ChannelCounters#QUEUES_MAX} queues. */
+    List<ChannelStatistics.Copies> copies() {
+        List<ChannelStatistics.Copies> list = new ArrayList<>();
+        queues.entrySet().stream()
+                .limit(ChannelCounters.QUEUES_MAX)
+                .forEach(
+                        each -> each.getValue().addTo(list, each.getKey().name().value()));
+        return list;
+    }
+
+    private boolean isDeleted(QueueHandle queue) {
+        return context.vhost().findQueue(queue.name().value(), context.owner()) != queue;
+    }
+
+    private void remember(QueueHandle queue, String exchange) {
         lastQueue = queue;
-        if (queues.add(queue) && queues.size() >= sweptAt) {
-            queues.removeIf(each -> context.vhost().findQueue(each.name().value(), context.owner()) != each);
-            queues.add(queue);
+        CopyCounts known = queues.get(queue);
+        if (known != null) {
+            lastCopies = known;
+            return;
+        }
+        lastCopies = new CopyCounts(exchange);
+        queues.put(queue, lastCopies);
+        if (queues.size() >= sweptAt) {
+            queues.keySet().removeIf(each -> each != queue && isDeleted(each));
             sweptAt = Math.max(QUEUES_SWEPT_AT_MIN, queues.size() * 2);
         }
     }
@@ -327,7 +351,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         isClosed = true;
         confirms.abandon();
         context.control().answered();
-        queues.forEach(queue -> queue.publisherClosed(this));
+        queues.keySet().forEach(queue -> queue.publisherClosed(this));
         queues.clear();
     }
 

@@ -1,0 +1,39 @@
+package io.leveret.model.view;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The parts of a node's memory that monitoring tools expect. */
+public final class MemoryParts {
+    /** Java has one heap for all of these, or they do not exist. */
+    private static final List<String> NOT_APART = List.of(
+            "connection_readers",
+            "connection_writers",
+            "connection_channels",
+            "connection_other",
+            "queue_slave_procs",
+            "quorum_queue_procs",
+            "quorum_queue_dlx_procs",
+            "stream_queue_procs",
+            "stream_queue_replica_reader_procs",
+            "stream_queue_coordinator_procs",
+            "plugins",
+            "metrics",
+            "mgmt_db",
+            "mnesia",
+            "quorum_ets",
+            "other_ets",
+            "msg_index",
+            "atom",
+            "reserved_unallocated");
+
+    private MemoryParts() {}
+
+    /** The measured parts, and 0 for each other one, so that their sum stays right. */
+    public static Map<String, Object> completed(Map<String, Object> measured) {
+        Map<String, Object> all = new LinkedHashMap<>(measured);
+        NOT_APART.forEach(part -> all.putIfAbsent(part, 0));
+        return all;
+    }
+}
