@@ -49,6 +49,8 @@
     <re2j.version>1.8</re2j.version>
     <!-- Connects shovels with other brokers, and is a client in tests. -->
     <amqp-client.version>5.28.0</amqp-client.version>
+    <!-- RabbitMQ's client of the HTTP API, for tests. This line was made for RabbitMQ 3. -->
+    <rabbitmq-http-client.version>5.2.0</rabbitmq-http-client.version>
     <!-- Newer than the one that Spring Boot manages, for the browsers of today. -->
     <selenium.version>4.52.0</selenium.version>
     <!-- Carries Helm as a native library, so that the test of the chart needs no program. -->
@@ -79,6 +81,7 @@
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version></dependency>
+      <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><version>${rabbitmq-http-client.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm-java.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
@@ -269,6 +272,17 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <it.test>IncidentPagesIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the slow tests of the HTTP API and of tools: docs/http-api.md. -->
+      <id>tools</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>HostileInputIT,LargeImportIT,ProvisioningIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+        <hostile.stride>1</hostile.stride>
       </properties>
     </profile>
     <profile>

@@ -29,6 +29,7 @@
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.amqp</groupId><artifactId>spring-rabbit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
@@ -57,6 +58,7 @@
             <faults.brokers>${faults.brokers}</faults.brokers>
             <applications.minutes>${applications.minutes}</applications.minutes>
             <applications>${applications}</applications>
+            <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>
           </systemPropertyVariables>
           <excludes>
@@ -69,6 +71,9 @@
             <exclude>**/DebianIT.java</exclude>
             <!-- The profile "incident" runs it. -->
             <exclude>**/IncidentPagesIT.java</exclude>
+            <!-- The profile "tools" runs these. -->
+            <exclude>**/LargeImportIT.java</exclude>
+            <exclude>**/ProvisioningIT.java</exclude>
             <!-- The profile "upgrade" runs it. -->
             <exclude>**/UpgradeIT.java</exclude>
           </excludes>

@@ -35,6 +35,9 @@ final class Cluster extends BrokerCluster {
     /** A setting for the AMQP port of the first node, for clients that use no other. All other ports are free ones. */
     static final String FIRST_AMQP_PORT = "LEVERET_AMQP_PORT";
 
+    /** A setting for the name of the first node, for tools that know no other. */
+    static final String FIRST_NAME = "LEVERET_NODE_NAME";
+
     private static @Nullable Cluster shared;
 
     private final Path secret;
@@ -90,7 +93,8 @@ final class Cluster extends BrokerCluster {
         }
     }
 
-    private static synchronized void endShared() throws InterruptedException {
+    /** Ends the shared cluster, so that the next test gets a new one. */
+    static synchronized void endShared() throws InterruptedException {
         if (shared != null) {
             shared.close();
             shared = null;
@@ -160,7 +164,7 @@ final class Cluster extends BrokerCluster {
 
     @Override
     String nodeName(int node) {
-        return name(node);
+        return node == 1 ? settings.getOrDefault(FIRST_NAME, name(node)) : name(node);
     }
 
     @Override
@@ -186,6 +190,10 @@ final class Cluster extends BrokerCluster {
         return "http://" + host(node) + ":" + nodes.get(node - 1).metrics() + "/metrics";
     }
 
+    int adminPort() {
+        return adminPort;
+    }
+
     String adminUrl() {
         return "http://" + LOOPBACK + ":" + adminPort;
     }
@@ -209,7 +217,7 @@ final class Cluster extends BrokerCluster {
         // As long as clients here wait. When a busy machine elects for longer, refusing and cancelling would be no
         // fault.
         environment.putIfAbsent("LEVERET_PUBLISH_DEADLINE_SECONDS", "60");
-        environment.put("LEVERET_NODE_NAME", name(node));
+        environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
         environment.put("LEVERET_INITIAL_MEMBERS", members());
         environment.put(FIRST_AMQP_PORT, String.valueOf(own.amqp()));
@@ -259,7 +267,7 @@ final class Cluster extends BrokerCluster {
         List<String> all = new ArrayList<>();
         for (int i = 1; i <= nodes.size(); i++) {
             Ports each = nodes.get(i - 1);
-            all.add(name(i) + "=" + host(i) + ":" + each.link() + ":" + each.hazelcast() + ":" + each.raft() + ":"
+            all.add(nodeName(i) + "=" + host(i) + ":" + each.link() + ":" + each.hazelcast() + ":" + each.raft() + ":"
                     + each.control());
         }
         return String.join(",", all);
@@ -363,7 +371,7 @@ final class Cluster extends BrokerCluster {
     /** Runs leveretctl against a node. */
     Output ctl(int node, String... words) throws Exception {
         List<String> command =
-                new ArrayList<>(List.of(programs.resolve("bin/leveretctl").toString(), "-n", name(node)));
+                new ArrayList<>(List.of(programs.resolve("bin/leveretctl").toString(), "-n", nodeName(node)));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("LEVERET_SECRET_FILE", secret.toString());
