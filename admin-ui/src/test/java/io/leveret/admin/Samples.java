@@ -128,13 +128,27 @@ public final class Samples {
                 1,
                 1,
                 isRunning ? new CounterSet(Map.of("gc_num", new MessageStats.Count(12, 0.1))) : null,
-                isRunning ? Map.of("strategy", "rss", "total", Map.of("rss", 144_642_048)) : null);
+                isRunning ? Map.of("strategy", "rss", "total", Map.of("rss", 144_642_048)) : null,
+                false);
     }
 
     /** A node with a memory alarm. */
     public static NodeView alarmed(String name) {
         return new NodeView(
-                name, "disc", true, List.of(), nodeFigures(true), "broker", "0.1.0", true, false, 1, 1, null, null);
+                name,
+                "disc",
+                true,
+                List.of(),
+                nodeFigures(true),
+                "broker",
+                "0.1.0",
+                true,
+                false,
+                1,
+                1,
+                null,
+                null,
+                false);
     }
 
     private static NodeFigures nodeFigures() {

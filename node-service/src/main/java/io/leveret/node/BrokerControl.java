@@ -9,11 +9,15 @@ import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.move.MessageMoves;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueuePage;
+import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.LedQueues;
@@ -95,6 +99,7 @@ final class BrokerControl {
                 new AlarmThresholds(parts.memory, parts.disk),
                 parts.connections::closeConnection,
                 parts.planner,
+                new MessageMoves(config.nodeName(), parts.store, parts.clock, figures::blockedBy),
                 parts.bridges,
                 config.shovels(),
                 listeners(config),
@@ -214,6 +219,17 @@ final class BrokerControl {
         @Override
         public CompletionStage<Map<NodeName, MirrorProgress>> mirrors(QueueName queue) {
             return replicas.status(queue).thenApply(ReplicatedQueues::progress);
+        }
+
+        @Override
+        public CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue) {
+            return QueueTail.read(replicas.replica(queue.incarnation()), queue.epoch());
+        }
+
+        @Override
+        public @Nullable SerialExecutor loop(QueuePlacement queue) {
+            LocalReplica replica = replicas.replica(queue.incarnation());
+            return replica == null ? null : replica.executor().loop();
         }
 
         private static Map<NodeName, MirrorProgress> progress(@Nullable ReplicationStatus status) {

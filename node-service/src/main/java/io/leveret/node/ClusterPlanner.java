@@ -8,6 +8,8 @@ import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementForecast;
 import io.leveret.node.control.ControlScope;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,14 @@ final class ClusterPlanner implements ControlScope.Planner {
         if (running != null) {
             running.rebalance(weights);
         }
+    }
+
+    @Override
+    public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to) {
+        PlacementController running = controller;
+        return running == null
+                ? CompletableFuture.completedFuture(false)
+                : running.moveLeaders(List.of(queue), to).thenApply(tried -> tried > 0);
     }
 
     /** See {@link PlacementController#bringBack}. */

@@ -34,6 +34,9 @@ class ArchitectureTest {
             entry(
                     "broker.vhost",
                     Set.of("broker.message", "broker.definitions", "broker.exchange", "broker.queue", "runtime")),
+            entry(
+                    "broker.move",
+                    Set.of("broker.message", "broker.definitions", "broker.queue", "broker.vhost", "runtime")),
             entry("broker.auth", Set.of("broker.definitions")),
             entry("broker.event", Set.of("broker.message", "broker.definitions", "runtime")),
             entry("amqp.wire", Set.of("broker.message")),
@@ -125,6 +128,7 @@ class ArchitectureTest {
                             "shovel",
                             "federation",
                             "migration",
+                            "broker.move",
                             "broker.message",
                             "broker.definitions",
                             "broker.queue",

@@ -12,6 +12,7 @@ import io.leveret.model.control.ControlVersion;
 import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
+import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
@@ -66,6 +67,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
@@ -186,6 +189,11 @@ final class ControlFixture implements AutoCloseable, NodeControl {
         public void rebalance(ToLongFunction<QueueName> weights) {}
 
         @Override
+        public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to) {
+            return CompletableFuture.completedFuture(false);
+        }
+
+        @Override
         public List<NodeName> target(ClusterImage image, QueuePlacement queue) {
             return queue.nodes();
         }
@@ -199,6 +207,11 @@ final class ControlFixture implements AutoCloseable, NodeControl {
         replica.executor().execute(() -> {
             throw new IllegalStateException("broken by the test");
         });
+    }
+
+    /** The clients of the node, which alarms block. */
+    ConnectionRegistry connections() {
+        return amqp.connections();
     }
 
     /** Records this node as down, as the other nodes do when they have no contact with it. */

@@ -59,6 +59,7 @@ class RightsMatrixTest {
             "authenticate",
             "nodes",
             "node",
+            "reset",
             "rebalance");
 
     @TempDir
@@ -211,6 +212,25 @@ class RightsMatrixTest {
                         null));
     }
 
+    static List<Row> withoutAmqp() {
+        String start = "POST queues/{}/{}/moves";
+        String moves = "/queues/%2F/queue/moves";
+        String both = "read:queue write:amq.default";
+        return List.of(
+                new Row(start, moves, "{\"action\":\"requeue\"}", both, null),
+                new Row(start, moves, "{\"action\":\"move\",\"destination\":\"dead-lettering\"}", both, null),
+                new Row(start, moves, "{\"action\":\"dead_letter\",\"destination\":\"dead-lettering\"}", both, null),
+                new Row(
+                        start,
+                        "/queues/%2F/dead-lettering/moves",
+                        "{\"action\":\"dead_letter\"}",
+                        "read:dead-lettering",
+                        null),
+                new Row("GET queues/{}/{}/moves", moves, "", "read:queue", null),
+                new Row("DELETE queues/{}/{}/moves", moves, "", "read:queue", null),
+                new Row("GET queues/{}/{}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
+    }
+
     private static Method declareQueue(String name, Map<String, Object> arguments) {
         return new AMQP.Queue.Declare.Builder().queue(name).arguments(arguments).build();
     }
@@ -248,6 +268,8 @@ class RightsMatrixTest {
     void everyOperationHasARow() {
         Set<String> known = rows().stream().map(Row::route).collect(Collectors.toCollection(HashSet::new));
         known.add("POST queues/{}/{}/actions"); // for administrators
+        known.add("PUT queues/{}/{}/leader"); // for administrators
+        withoutAmqp().forEach(row -> known.add(row.route()));
         assertThat(ControlRoutes.names())
                 .filteredOn(route -> !route.startsWith("GET "))
                 .filteredOn(route -> !DECIDED_BY_TAGS.contains(route.split("[ /]")[1]))
@@ -255,7 +277,7 @@ class RightsMatrixTest {
     }
 
     @ParameterizedTest
-    @MethodSource("rows")
+    @MethodSource({"rows", "withoutAmqp"})
     void anOperationTakesItsPermissionsAndNoOther(Row row) throws Exception {
         List<String> needs = List.of(row.needs().split(" "));
         check(row, new HashSet<>(needs), true);

@@ -41,6 +41,10 @@ public final class ControlApi {
         new MessageResource(resources, clock).addTo(routes);
         new MaintenanceResource(resources).addTo(routes);
         new BackupResource(resources).addTo(routes);
+        new MoveResource(resources).addTo(routes);
+        new TailResource(resources).addTo(routes);
+        new LeaderResource(resources).addTo(routes);
+        new ResetResource(resources).addTo(routes);
         new VhostResource(resources).addTo(routes);
         new UserResource(resources).addTo(routes);
         new PermissionResource(resources).addTo(routes);

@@ -6,6 +6,7 @@ import io.leveret.model.view.ListenerView;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.move.MessageMoves;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -16,6 +17,7 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.shovel.ShovelDefinition;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
 /**
@@ -38,6 +40,7 @@ public record ControlScope(
         Thresholds thresholds,
         Connections connections,
         Planner planner,
+        MessageMoves moves,
         Bridges bridges,
         List<ShovelDefinition> staticShovels,
         List<ListenerView> listeners,
@@ -75,6 +78,13 @@ public record ControlScope(
          * @param weights how much each queue counts; one with 0 stays where it is
          */
         void rebalance(ToLongFunction<QueueName> weights);
+
+        /**
+         * Moves a leader to a mirror in sync. Completes when the attempt has ended.
+         *
+         * @return false when nothing was tried, because the node may not lead the queue
+         */
+        CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to);
 
         /** The nodes that should hold a queue in this image, the leader first. */
         List<NodeName> target(ClusterImage image, QueuePlacement queue);

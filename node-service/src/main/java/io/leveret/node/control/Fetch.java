@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class Fetch implements Subscriber {
     private final List<Fetched> fetched = new ArrayList<>();
     private final CompletableFuture<List<Fetched>> done = new CompletableFuture<>();
     private @Nullable Fetched last;
+    private BiConsumer<Message, Boolean> trace = (message, isRedelivered) -> {};
 
     /** @param payloadMax number of bytes to keep of each payload */
     Fetch(SerialExecutor executor, QueueHandle queue, int payloadMax, Room room) {
@@ -34,6 +36,11 @@ final class Fetch implements Subscriber {
         this.queue = queue;
         this.payloadMax = payloadMax;
         this.room = room;
+    }
+
+    /** Called before {@link #take}. @param listener gets each whole message, and whether it is redelivered */
+    void traceWith(BiConsumer<Message, Boolean> listener) {
+        trace = listener;
     }
 
     /** Decides whether the answer takes one more message. Called on the executor. */
@@ -138,6 +145,7 @@ final class Fetch implements Subscriber {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
+        trace.accept(message, isRedelivered);
         byte[] body = message.body();
         last = new Fetched(
                 number,

@@ -4,8 +4,11 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ReplicaView.SyncView;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
+import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.metrics.QueueFault;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +36,13 @@ public interface LedQueues {
 
     /** Reads messages without taking them. Fails when this node does not have the leadership of the cursor. */
     CompletionStage<QueuePage> page(QueuePage.Cursor from);
+
+    /** The newest messages, the oldest of them first. Takes none. Fails when this node does not lead the queue. */
+    CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue);
+
+    /** The event loop that runs the queue on this node; null if the node has no copy. */
+    @Nullable
+    SerialExecutor loop(QueuePlacement queue);
 
     /** The copies on this node, of leaders and mirrors, that are broken or have lost messages. */
     List<QueueFault> faults();

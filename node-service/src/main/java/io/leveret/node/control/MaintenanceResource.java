@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -16,12 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Drains and revives this node, and spreads the leaders of queues. */
+/** Drains and revives nodes, and spreads the leaders of queues. */
 final class MaintenanceResource {
     private static final long MEASURE_SECONDS = 2;
+    private static final String OWN = "/node/maintenance";
 
     private final Resources resources;
 
@@ -33,6 +38,10 @@ final class MaintenanceResource {
         routes.add("GET", "node/maintenance", request -> progress())
                 .add("PUT", "node/maintenance", request -> setDraining(true))
                 .add("DELETE", "node/maintenance", request -> setDraining(false))
+                .add("GET", "maintenance", request -> ofAllNodes())
+                .add("GET", "nodes/{}/maintenance", atNode(this::progress))
+                .add("PUT", "nodes/{}/maintenance", atNode(() -> setDraining(true)))
+                .add("DELETE", "nodes/{}/maintenance", atNode(() -> setDraining(false)))
                 .add("POST", "rebalance/queues", this::rebalance);
     }
 
@@ -42,13 +51,22 @@ final class MaintenanceResource {
         return Answer.done();
     }
 
-    /**
-     * What is still on this node.
-     *
-     * @param leaders how many can move to another node
-     * @param staying the queues that no other node can lead now
-     */
-    record Progress(boolean draining, int connections, long leaders, long shovels, List<String> staying) {}
+    /** The same as {@code node/maintenance}, for the node that the path names. */
+    private Routes.Handler atNode(Supplier<Answer> here) {
+        return request -> {
+            Delegation nodes = new Delegation(resources.cluster());
+            return nodes.at(nodes.running(request.part(0)), request, OWN, here);
+        };
+    }
+
+    /** By the name of each node that answers soon. */
+    private Answer ofAllNodes() {
+        ClusterView cluster = resources.cluster();
+        Map<String, @Nullable Object> all = new TreeMap<>();
+        cluster.glances(new Delegation(cluster).others(), OWN).forEach((node, told) -> all.put(node.value(), told));
+        all.put(cluster.scope().store().localNode().value(), progress().body());
+        return Answer.of(all);
+    }
 
     private Answer progress() {
         ControlScope scope = resources.scope();
@@ -63,7 +81,7 @@ final class MaintenanceResource {
                 .map(each -> each.queue().toString())
                 .toList();
         NodeReport own = Await.result(resources.cluster().local(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
-        return Answer.of(new Progress(
+        return Answer.of(new MaintenanceView(
                 image.isDraining(self),
                 Objects.requireNonNull(own.connections()).size(),
                 led.size() - staying.size(),

@@ -17,6 +17,7 @@ import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.VirtualHost;
@@ -76,7 +77,7 @@ final class MessageResource {
         checkUser(request.user(), header);
         byte[] bytes = bytes(payload, body.path("payload_encoding").asString("string"));
         Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
-        return Answer.of(publish(resources.vhost(exchange.vhost()), message));
+        return Answer.of(publish(request, resources.vhost(exchange.vhost()), message));
     }
 
     private void checkUser(@Nullable UserName user, byte[] header) {
@@ -103,7 +104,7 @@ final class MessageResource {
         }
     }
 
-    private PublishAnswer publish(VirtualHost vhost, Message message) {
+    private PublishAnswer publish(ControlRequest request, VirtualHost vhost, Message message) {
         Routed routed;
         try {
             routed = vhost.route(message);
@@ -114,12 +115,19 @@ final class MessageResource {
             Await.result(vhost.upToDate());
             routed = routeAgain(vhost, message);
         }
+        if (vhost.firehose().isOn()) {
+            vhost.firehose().published(tap(request), routed.message(), routed.queues());
+        }
         if (routed.queues().isEmpty()) {
             return new PublishAnswer(false, null);
         }
         SingleMessagePublisher publish =
                 new SingleMessagePublisher(resources.scope().executor(), serials.getAndIncrement());
         return new PublishAnswer(true, Await.result(publish.to(routed)));
+    }
+
+    private Firehose.Tap tap(ControlRequest request) {
+        return new Firehose.Tap(resources.scope().store().localNode().value(), "HTTP API", 0, request.author());
     }
 
     private static Routed routeAgain(VirtualHost vhost, Message message) {
@@ -159,6 +167,11 @@ final class MessageResource {
                 handle,
                 truncate == null ? ANSWER_BYTES_MAX : Math.min(ANSWER_BYTES_MAX, Math.max(0, truncate)),
                 new AnswerRoom(request.memory(), clock));
+        Firehose firehose = resources.vhost(queue.vhost()).firehose();
+        if (firehose.isOn()) {
+            Firehose.Tap tap = tap(request);
+            fetch.traceWith((message, isRedelivered) -> firehose.delivered(tap, message, queue.value(), isRedelivered));
+        }
         List<Fetch.Fetched> fetched = Await.result(fetch.take(asked.count(), settlement(asked.ackMode())));
         return Answer.of(fetched.stream().map(each -> view(each, asked)).toList());
     }
@@ -239,7 +252,8 @@ final class MessageResource {
         Await.result(vhost.declareQueue(
                 new QueueDeclaration(ALIVENESS_QUEUE, false, false, false, false, Map.of()), NOBODY));
         byte[] body = "test_message".getBytes(StandardCharsets.UTF_8);
-        PublishAnswer published = publish(vhost, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
+        PublishAnswer published =
+                publish(request, vhost, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
         QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NOBODY));
         List<Fetch.Fetched> fetched =
                 Await.result(new Fetch(resources.scope().executor(), handle, 0, bytes -> true).take(1, Settlement.ACK));

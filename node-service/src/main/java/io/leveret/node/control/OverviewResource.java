@@ -157,7 +157,8 @@ final class OverviewResource {
                 load.leaders(),
                 load.replicas() - load.leaders(),
                 report == null ? null : counters(report),
-                report == null ? null : report.memory());
+                report == null ? null : report.memory(),
+                scope.store().cluster().isDraining(node.name()));
     }
 
     private static @Nullable CounterSet counters(NodeReport report) {

@@ -79,6 +79,11 @@ public final class LocalFigures {
                 .with(parts, led, owners, single);
     }
 
+    /** Forgets all rates and earlier values. Totals stay, because monitoring computes its own rates from them. */
+    public void forgetPast() {
+        rates.forgetPast();
+    }
+
     /** The name, limits and alarms of this node. */
     public NodeFacts facts() {
         return facts;

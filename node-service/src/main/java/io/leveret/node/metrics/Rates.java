@@ -32,6 +32,10 @@ final class Rates {
         this.windows = windows;
     }
 
+    void forgetPast() {
+        readings.forgetPast();
+    }
+
     /** The same rates, with samples for these figures. */
     Rates with(Map<Window.Figures, Window> wanted) {
         return wanted.isEmpty() ? this : new Rates(readings, clock, wanted);

@@ -209,13 +209,29 @@ final class Readings {
         if (now - last >= intervalNanos && lastSweep.compareAndSet(last, now)) {
             readings.values().removeIf(reading -> {
                 boolean isForgotten = now - reading.atNanos > FORGOTTEN_NANOS;
-                if (isForgotten && reading.series != null) {
-                    synchronized (reading.series) {
-                        room.addAndGet(-reading.series.room());
-                    }
+                if (isForgotten) {
+                    free(reading);
                 }
                 return isForgotten;
             });
+        }
+    }
+
+    /** Lets each figure look as if it had always had its last value. A counter that began at 0 again would show a leap. */
+    void forgetPast() {
+        for (Key key : readings.keySet()) {
+            readings.computeIfPresent(key, (same, last) -> {
+                free(last);
+                return new Reading(last.atNanos, last.value, 0.0, null);
+            });
+        }
+    }
+
+    private void free(Reading reading) {
+        if (reading.series != null) {
+            synchronized (reading.series) {
+                room.addAndGet(-reading.series.room());
+            }
         }
     }
 }

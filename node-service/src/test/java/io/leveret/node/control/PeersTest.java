@@ -141,6 +141,7 @@ class PeersTest {
                 (name, reason) -> false,
                 null,
                 null,
+                null,
                 List.of(),
                 List.of(new ListenerView(SELF.value(), "amqp", "::", 1)),
                 List::of,

@@ -83,4 +83,15 @@ class RatesTest {
         assertThat(seen.average()).isEqualTo(37 / 4.0);
         assertThat(seen.averageRate()).isEqualTo(-2 / 30.0);
     }
+
+    @Test
+    void aResetForgetsTheRateAndCausesNoLeap() {
+        look("a", 0);
+        pass(10);
+        assertThat(look("a", 1000)).isEqualTo(100);
+        rates.forgetPast();
+        assertThat(look("a", 1000)).isZero();
+        pass(10);
+        assertThat(look("a", 1050)).isEqualTo(5);
+    }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param mirrors Leveret's addition: the number of queues that it mirrors
  * @param counters counters since the start of the node; the HTTP API shows them beside the figures
  * @param memory the use of memory in bytes, by purpose; the HTTP API shows it on request
+ * @param isDrained whether it is in maintenance; release 0.2.0 does not tell
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeView(
@@ -35,5 +36,6 @@ public record NodeView(
         int leaders,
         int mirrors,
         @Nullable CounterSet counters,
-        @Nullable Map<String, Object> memory)
+        @Nullable Map<String, Object> memory,
+        @JsonProperty("being_drained") @Nullable Boolean isDrained)
         implements Named {}

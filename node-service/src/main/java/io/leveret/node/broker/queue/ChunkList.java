@@ -1,6 +1,8 @@
 package io.leveret.node.broker.queue;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,19 @@ final class ChunkList {
 
     static int slot(long place) {
         return (int) place;
+    }
+
+    List<LiveMessage> newest(int wanted) {
+        List<LiveMessage> found = new ArrayList<>();
+        for (int at = end - 1; at >= head && found.size() < wanted; at--) {
+            LiveChunk chunk = array[at];
+            for (int slot = chunk.count - 1; slot >= chunk.first && found.size() < wanted; slot--) {
+                if (chunk.isLive(slot)) {
+                    found.add(chunk.entry(slot));
+                }
+            }
+        }
+        return found;
     }
 
     /** The chunk and slot of a live message, or {@link #NOWHERE}. */

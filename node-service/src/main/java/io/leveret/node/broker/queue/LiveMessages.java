@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +151,11 @@ public final class LiveMessages {
         MessageCursor cursor = new MessageCursor();
         cursor.moveTo(after.epoch(), after.index() + 1);
         return find(cursor) ? chunks.at(cursor.chunk).entry(cursor.slot) : null;
+    }
+
+    /** So many messages with the highest ids, the highest first. */
+    public List<LiveMessage> newest(int wanted) {
+        return chunks.newest(wanted);
     }
 
     /** Visits all messages in order. They must not change meanwhile. */

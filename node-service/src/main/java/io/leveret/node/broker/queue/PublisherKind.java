@@ -12,7 +12,8 @@ public enum PublisherKind {
     HTTP,
     RESTORE,
     TRACES,
-    EVENTS;
+    EVENTS,
+    MOVE;
 
     private static final long FIRST = 1L << 61;
     private static final long RANGE = 1L << 56;

@@ -89,7 +89,8 @@ public record QueueSettings(
         return value instanceof Number ? ((Number) value).longValue() : otherwise;
     }
 
-    boolean allows(long messages, long bytes) {
+    /** Whether so many ready messages, with bodies of so many bytes, are within the limits. */
+    public boolean allows(long messages, long bytes) {
         return messages <= lengthMax && bytes <= lengthBytesMax;
     }
 }

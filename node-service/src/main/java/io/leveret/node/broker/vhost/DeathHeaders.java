@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * death first, each with a count; {@code x-first-death-*} describe the first. Pure.
  */
 final class DeathHeaders {
-    private static final String X_DEATH = "x-death";
+    static final String X_DEATH = "x-death";
     private static final String REJECTED = "rejected";
     private static final String COUNT = "count";
 

@@ -5,6 +5,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostSettings;
+import io.leveret.node.broker.exchange.CopyHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -70,7 +71,10 @@ public final class Firehose {
     private Map<String, Object> headers(Tap tap, Message message) {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("exchange_name", message.exchange());
-        headers.put("routing_keys", List.of(message.routingKey()));
+        headers.put(
+                "routing_keys",
+                CopyHeaders.routingKeys(
+                        message.routingKey(), MessageProperties.of(message).headers()));
         headers.put("properties", MessageProperties.of(message).fields());
         headers.put("node", tap.node);
         headers.put("vhost", vhost.value());

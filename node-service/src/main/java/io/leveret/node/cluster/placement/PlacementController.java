@@ -144,11 +144,20 @@ public final class PlacementController implements AutoCloseable {
 
     /** Moves the leaders of these queues to this node, where it has a mirror in sync that the policy wants. Any thread. */
     public void bringBack(List<QueueName> queues) {
+        moveLeaders(queues, store.localNode());
+    }
+
+    /**
+     * The same as {@link #bringBack} for any node.
+     *
+     * @return the number of moves that were tried, when they have ended
+     */
+    public CompletionStage<Integer> moveLeaders(List<QueueName> queues, NodeName to) {
         ClusterImage image = store.cluster();
         List<QueuePlacement> placed =
                 queues.stream().map(image::placement).filter(Objects::nonNull).toList();
-        moves.move(
-                Rebalance.towards(store.localNode(), new PlannedLoads(image), placed, each -> mirroring(image, each)));
+        List<Move.Step> steps = Rebalance.towards(to, new PlannedLoads(image), placed, each -> mirroring(image, each));
+        return moves.move(steps).thenApply(done -> steps.size());
     }
 
     private @Nullable MirroringPolicy mirroring(ClusterImage image, QueuePlacement placement) {

@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
 import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.broker.queue.Arrivals;
 import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.LeaderSubscription;
@@ -54,6 +55,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final ReplicaDisk disk;
     private final LeaderCore core;
     private final QueueLeader queue;
+    private final Arrivals arrivals;
     private final MirrorWindows windows;
     private final MirrorStreams streams;
     private final BackfillReader backfill;
@@ -93,12 +95,13 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                         replica.name(),
                         new DeadLetterSource(replica.incarnation(), placement.epoch()),
                         replica.executor());
+        this.arrivals = new Arrivals(core, replica.executor());
         this.queue = new QueueLeader(
                 new QueueLeader.Dependencies(
                         replica.executor(),
                         context.clock,
                         state.queue(),
-                        core,
+                        arrivals,
                         (requests, then) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> then.completed(messages))),
                         context.budget,
@@ -120,6 +123,10 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     public long epoch() {
         return core.epoch();
+    }
+
+    Arrivals arrivals() {
+        return arrivals;
     }
 
     /** The queue for its consumers. */

@@ -1,0 +1,90 @@
+package io.leveret.node.broker.move;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.MoveView;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.queue.PublisherKind;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The moves that this node runs, and the last ones that have ended. They are only in memory. Any thread but an event
+ * loop. Bound: {@link #RUNNING_MAX} and {@link #KNOWN_MAX}.
+ */
+public final class MessageMoves {
+    private static final int RUNNING_MAX = 8;
+    private static final int KNOWN_MAX = 100;
+
+    private final NodeName node;
+    private final Definitions definitions;
+    private final NodeClock clock;
+    private final Supplier<@Nullable String> alarm;
+    private final AtomicLong serials = PublisherKind.MOVE.serials();
+    private final List<MessageMove> moves = new ArrayList<>();
+
+    /** Knows no move yet. @param alarm why publishers are blocked; null while they are not */
+    public MessageMoves(NodeName node, Definitions definitions, NodeClock clock, Supplier<@Nullable String> alarm) {
+        this.node = node;
+        this.definitions = definitions;
+        this.clock = clock;
+        this.alarm = alarm;
+    }
+
+    /**
+     * Starts a move. The caller has checked the request and the user's permissions.
+     *
+     * @param ready how many messages are ready in the source
+     * @param loop best that of the source's leader, because each message is asked for singly
+     * @throws BrokerException when this queue has a running move, or this node has too many
+     */
+    public synchronized MoveView start(
+            VirtualHost vhost, QueueHandle source, MoveRequest request, long ready, SerialExecutor loop) {
+        List<MessageMove> running =
+                moves.stream().filter(each -> !each.view().hasEnded()).toList();
+        if (running.stream().anyMatch(each -> each.isFrom(source.name()))) {
+            throw refusal("messages of queue " + source.name() + " are being moved already");
+        }
+        if (running.size() == RUNNING_MAX) {
+            throw refusal(node + " runs " + RUNNING_MAX + " moves already");
+        }
+        if (moves.size() == KNOWN_MAX) {
+            moves.stream().filter(each -> each.view().hasEnded()).findFirst().ifPresent(moves::remove);
+        }
+        MessageMove move = new MessageMove(
+                source,
+                new Destinations(vhost, source.name(), request, definitions, clock),
+                new Confirms(loop, serials.getAndIncrement()),
+                new Tally(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
+                alarm);
+        moves.add(move);
+        move.start();
+        return move.view();
+    }
+
+    private static BrokerException refusal(String reason) {
+        return new BrokerException(BrokerException.Kind.RESOURCE_LOCKED, reason + ". Wait for the end, or cancel");
+    }
+
+    /** The moves from a queue, the oldest first. */
+    public synchronized List<MoveView> from(QueueName queue) {
+        return moves.stream()
+                .filter(each -> each.isFrom(queue))
+                .map(MessageMove::view)
+                .toList();
+    }
+
+    /** Lets the running move from a queue end soon, if there is one. */
+    public synchronized void cancel(QueueName queue) {
+        moves.stream().filter(each -> each.isFrom(queue)).forEach(MessageMove::cancel);
+    }
+}

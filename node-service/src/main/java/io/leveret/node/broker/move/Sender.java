@@ -1,0 +1,128 @@
+package io.leveret.node.broker.move;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.move.Destinations.Way;
+import io.leveret.node.broker.move.Taker.Delivery;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Publishes the rounds of a move. A queue that is full or refuses a message gets no later ones, because they would
+ * overtake it. Owned by the executor of its publisher.
+ */
+final class Sender {
+    private final Destinations destinations;
+    private final Confirms confirms;
+
+    /** The queues that get nothing more, with the reason. */
+    private final Map<QueueHandle, String> closed = new HashMap<>();
+
+    /** The queues of this round that have a length limit. */
+    private final Map<QueueHandle, Filling> limited = new HashMap<>();
+
+    Sender(Destinations destinations, Confirms confirms) {
+        this.destinations = destinations;
+        this.confirms = confirms;
+    }
+
+    /** @param way without an obstacle only if all its queues have confirmed the message */
+    record Sent(Delivery delivery, Way way) {}
+
+    private record Filling(QueueSettings settings, long messages, long bytes) {
+        Filling with(Message message) {
+            return new Filling(settings, messages + 1, bytes + message.body().length);
+        }
+
+        boolean isAllowed() {
+            return settings.allows(messages, bytes);
+        }
+    }
+
+    /** Completes when every message has its answers. */
+    CompletionStage<List<Sent>> send(List<Delivery> round) {
+        List<Way> ways =
+                round.stream().map(each -> destinations.of(each.message())).toList();
+        limited.clear();
+        return all(ways.stream()
+                        .flatMap(way -> way.queues().stream())
+                        .distinct()
+                        .map(this::measure)
+                        .toList())
+                .thenComposeAsync(
+                        measured -> {
+                            List<CompletableFuture<Sent>> answers = new ArrayList<>();
+                            for (int i = 0; i < round.size(); i++) {
+                                answers.add(publish(round.get(i), ways.get(i)));
+                            }
+                            return all(answers);
+                        },
+                        confirms.executor());
+    }
+
+    /** A full queue may confirm a message and drop another one for it. So the room is measured before. */
+    private CompletableFuture<QueueHandle> measure(QueueHandle queue) {
+        QueueSettings settings = destinations.settings(queue.name());
+        if (closed.containsKey(queue) || settings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED)) {
+            return CompletableFuture.completedFuture(queue);
+        }
+        return queue.statistics()
+                .thenApplyAsync(
+                        figures -> {
+                            if (figures == null) {
+                                close(queue, "does not tell how much room it has");
+                            } else {
+                                limited.put(queue, new Filling(settings, figures.ready(), figures.readyBytes()));
+                            }
+                            return queue;
+                        },
+                        confirms.executor())
+                .toCompletableFuture();
+    }
+
+    private CompletableFuture<Sent> publish(Delivery delivery, Way way) {
+        Message message = way.message();
+        for (QueueHandle each : way.queues()) {
+            Filling filling = limited.get(each);
+            if (filling != null && !filling.with(message).isAllowed()) {
+                close(each, "is full");
+            }
+            String obstacle = closed.get(each);
+            if (obstacle != null) {
+                return CompletableFuture.completedFuture(new Sent(delivery, Way.none(message, obstacle)));
+            }
+        }
+        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+        for (QueueHandle each : way.queues()) {
+            limited.computeIfPresent(each, (same, filling) -> filling.with(message));
+            answers.add(confirms.publish(each, message, delivery.isRedelivered()));
+        }
+        return all(answers).thenApply(confirmed -> new Sent(delivery, answered(way, confirmed)));
+    }
+
+    private Way answered(Way way, List<Boolean> confirmed) {
+        int refuser = confirmed.indexOf(false);
+        if (refuser >= 0) {
+            return Way.none(
+                    way.message(),
+                    close(
+                            way.queues().get(refuser),
+                            "did not confirm: it is full, or has no leader, or too few mirrors"));
+        }
+        return destinations.isIntact(way) ? way : Way.none(way.message(), "the destination was deleted");
+    }
+
+    private String close(QueueHandle queue, String why) {
+        return closed.computeIfAbsent(queue, same -> "queue '" + queue.name().value() + "' " + why);
+    }
+
+    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> stages) {
+        return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> stages.stream().map(CompletableFuture::join).toList());
+    }
+}
