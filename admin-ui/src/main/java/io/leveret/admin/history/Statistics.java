@@ -90,6 +90,18 @@ public class Statistics {
         return thinned;
     }
 
+    /** Deletes all samples. */
+    public void forget() {
+        synchronized (recent) {
+            recent.clear();
+        }
+        try {
+            samples.deleteAllInBatch();
+        } catch (DataAccessException broken) {
+            LOG.warn("The database fails, so the older samples of the statistics stay", broken);
+        }
+    }
+
     private StatisticsSample.@Nullable Sample sample() {
         try {
             OverviewView overview = queries.get(ControlPath.of("overview"), OverviewView.class);

@@ -39,6 +39,9 @@ public record NodeRow(NodeView node) {
         if (figures != null && Boolean.TRUE.equals(figures.isDiskAlarm())) {
             return Pill.of("bad", "disk alarm");
         }
+        if (Boolean.TRUE.equals(node.isDrained())) {
+            return Pill.of("warn", "in maintenance");
+        }
         return Pill.of("ok", "witness".equals(node.role()) ? "running, witness" : "running");
     }
 

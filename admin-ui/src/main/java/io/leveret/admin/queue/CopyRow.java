@@ -52,6 +52,10 @@ public record CopyRow(CopyMark mark) {
         return sync() != null;
     }
 
+    public boolean mayLead() {
+        return mark.replica().state().equals(ReplicaView.State.IN_SYNC);
+    }
+
     public boolean maySync() {
         return mark.replica().state().equals(ReplicaView.State.NOT_SYNCHRONISED);
     }

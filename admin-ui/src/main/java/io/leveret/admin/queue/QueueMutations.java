@@ -4,9 +4,11 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.FetchRequest;
+import io.leveret.model.control.MoveRequest;
 import io.leveret.model.control.PublishRequest;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.control.QueueDeclaration;
+import java.util.Map;
 
 /** Builds the changes of queues, for the API and the pages. */
 final class QueueMutations {
@@ -50,6 +52,34 @@ final class QueueMutations {
                 "POST",
                 path(vhost, name).plus("get"),
                 request);
+    }
+
+    static Mutation move(String vhost, String name, MoveRequest request) {
+        String verb = switch (request.action()) {
+            case MoveRequest.REQUEUE -> "requeue dead letters of";
+            case MoveRequest.DEAD_LETTER -> "dead-letter messages of";
+            default -> "move messages from";
+        };
+        return Mutation.act(
+                verb, subject(vhost, name), "POST", path(vhost, name).plus("moves"), request);
+    }
+
+    static Mutation cancelMove(String vhost, String name) {
+        return Mutation.act(
+                "cancel the move from",
+                subject(vhost, name),
+                "DELETE",
+                path(vhost, name).plus("moves"),
+                null);
+    }
+
+    static Mutation moveLeader(String vhost, String name, String node) {
+        return Mutation.act(
+                "move the leader of",
+                subject(vhost, name),
+                "PUT",
+                path(vhost, name).plus("leader"),
+                Map.of("node", node));
     }
 
     static Mutation act(String vhost, String name, String action) {

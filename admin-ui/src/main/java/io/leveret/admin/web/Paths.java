@@ -12,6 +12,16 @@ public final class Paths {
         return object("queue", vhost, name);
     }
 
+    /** The page with the newest messages of a queue. */
+    public static String tail(String vhost, String name) {
+        return "/queue/tail?in=" + encoded(vhost) + "&name=" + encoded(name);
+    }
+
+    /** The page that moves the messages of a queue. */
+    public static String moves(String vhost, String name) {
+        return "/queue/moves?in=" + encoded(vhost) + "&name=" + encoded(name);
+    }
+
     /** An exchange's page. */
     public static String exchange(String vhost, String name) {
         return object("exchange", vhost, name.isEmpty() ? Words.DEFAULT_EXCHANGE : name);

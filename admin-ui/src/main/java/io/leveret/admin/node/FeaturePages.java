@@ -1,0 +1,44 @@
+package io.leveret.admin.node;
+
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ClusterMutations;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.FormAction;
+import io.leveret.admin.web.Page;
+import io.leveret.model.view.FeatureView;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** Admin &gt; Feature flags. */
+@Page
+@Needs(Tag.ADMINISTRATOR)
+class FeaturePages {
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    FeaturePages(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    @GetMapping("/feature-flags")
+    String page(Model model) {
+        model.addAttribute("flags", queries.list(ControlPath.of("feature-flags"), FeatureView.class));
+        return "node/features";
+    }
+
+    @PostMapping("/feature-flags")
+    String enable(@RequestParam String name, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            commands.apply(ClusterMutations.enableFeature(name));
+            return "The feature flag " + name + " is enabled.";
+        });
+        return "redirect:/feature-flags";
+    }
+}

@@ -1,0 +1,52 @@
+package io.leveret.admin.node;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.Answers;
+import io.leveret.admin.web.Api;
+import io.leveret.model.view.MaintenanceView;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+
+/** The maintenance of nodes, and /api/reset. */
+@Api
+@Needs(Tag.ADMINISTRATOR)
+class MaintenanceApi {
+    private final BrokerQueries queries;
+    private final NodeActions actions;
+
+    MaintenanceApi(BrokerQueries queries, NodeActions actions) {
+        this.queries = queries;
+        this.actions = actions;
+    }
+
+    @GetMapping("/nodes/{name}/maintenance")
+    @Needs(Tag.MONITORING)
+    Object progress(@PathVariable String name) {
+        return queries.get(NodeActions.maintenance(name), MaintenanceView.class);
+    }
+
+    @PutMapping("/nodes/{name}/maintenance")
+    ResponseEntity<Object> drain(@PathVariable String name) {
+        return Answers.of(actions.drain(name));
+    }
+
+    @DeleteMapping("/nodes/{name}/maintenance")
+    ResponseEntity<Object> revive(@PathVariable String name) {
+        return Answers.of(actions.revive(name));
+    }
+
+    @DeleteMapping("/reset")
+    ResponseEntity<Object> resetAll() {
+        return Answers.of(actions.resetStatistics());
+    }
+
+    @DeleteMapping("/reset/{name}")
+    ResponseEntity<Object> reset(@PathVariable String name) {
+        return Answers.of(actions.resetStatistics(name));
+    }
+}

@@ -1,0 +1,89 @@
+package io.leveret.admin.node;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.FormAction;
+import io.leveret.admin.web.Json;
+import io.leveret.admin.web.Page;
+import io.leveret.model.view.MaintenanceView;
+import io.leveret.model.view.NodeView;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+import tools.jackson.databind.JsonNode;
+
+/** Admin &gt; Maintenance: drains and revives nodes, and resets statistics. */
+@Page
+@Needs(Tag.ADMINISTRATOR)
+class MaintenancePages {
+    private static final String BACK = "redirect:/maintenance";
+
+    private final BrokerQueries queries;
+    private final NodeActions actions;
+
+    MaintenancePages(BrokerQueries queries, NodeActions actions) {
+        this.queries = queries;
+        this.actions = actions;
+    }
+
+    /** @param drain the node about which the page asks, before it is drained */
+    @GetMapping("/maintenance")
+    String page(@RequestParam(defaultValue = "") String drain, Model model) {
+        Optional<JsonNode> told = queries.find(ControlPath.of("maintenance"), JsonNode.class);
+        List<MaintenanceRow> rows = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
+                .map(node -> new MaintenanceRow(
+                        node,
+                        told.map(all -> all.get(node.name()))
+                                .map(one -> Json.view(one, MaintenanceView.class))
+                                .orElse(null)))
+                .toList();
+        List<MaintenanceRow> serving =
+                rows.stream().filter(MaintenanceRow::isServing).toList();
+        model.addAttribute("rows", rows);
+        model.addAttribute(
+                "asked",
+                serving.stream()
+                        .filter(row -> row.node().name().equals(drain))
+                        .findFirst()
+                        .orElse(null));
+        model.addAttribute("last", serving.size() == 1);
+        return "node/maintenance";
+    }
+
+    @PostMapping("/maintenance/drain")
+    String drain(@RequestParam String node, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            actions.drain(node);
+            return node + " is being drained. The table shows what is left on it.";
+        });
+        return BACK;
+    }
+
+    @PostMapping("/maintenance/revive")
+    String revive(@RequestParam String node, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            actions.revive(node);
+            return node + " accepts clients again, and takes back the queues that it led.";
+        });
+        return BACK;
+    }
+
+    @PostMapping("/maintenance/reset")
+    String reset(@RequestParam(defaultValue = "") String node, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            if (node.isEmpty()) {
+                actions.resetStatistics();
+                return "The statistics of all nodes are reset.";
+            }
+            actions.resetStatistics(node);
+            return "The statistics of " + node + " are reset.";
+        });
+        return BACK;
+    }
+}

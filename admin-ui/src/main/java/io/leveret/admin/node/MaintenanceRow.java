@@ -1,0 +1,83 @@
+package io.leveret.admin.node;
+
+import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Words;
+import io.leveret.model.view.MaintenanceView;
+import io.leveret.model.view.NodeView;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node on the page of maintenance.
+ *
+ * @param left what is on it; null if it did not tell
+ */
+public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
+    private static final int NAMED_MAX = 10;
+
+    public boolean isDraining() {
+        return left != null && left.draining();
+    }
+
+    /** Whether it accepts clients, and so can be drained. */
+    public boolean isServing() {
+        return obstacle().isEmpty() && !isDraining();
+    }
+
+    /** Why it can neither be drained nor revived; empty if it can. */
+    public String obstacle() {
+        if (!node.isRunning()) {
+            return "Start it first.";
+        }
+        if (node.isPaused()) {
+            return "It has no majority of the nodes with it.";
+        }
+        if (left == null) {
+            return "It does not answer, or a node runs an older release.";
+        }
+        return "witness".equals(node.role()) ? "A witness has no clients and no queues." : "";
+    }
+
+    public Pill state() {
+        if (!node.isRunning() || node.isPaused()) {
+            return Pill.of("bad", node.isRunning() ? "paused" : "down");
+        }
+        if (left == null) {
+            return Pill.of("", "unknown");
+        }
+        if (!left.draining()) {
+            return Pill.of("ok", "in service");
+        }
+        return left.connections() + left.leaders() + left.shovels() > 0
+                ? Pill.of("busy", "draining")
+                : Pill.of("warn", "drained");
+    }
+
+    public String connections() {
+        return left == null ? Words.UNKNOWN : Words.number(left.connections());
+    }
+
+    public String leaders() {
+        return left == null ? Words.UNKNOWN : Words.number(left.leaders());
+    }
+
+    public String staying() {
+        return left == null ? Words.UNKNOWN : Words.number(left.staying().size());
+    }
+
+    /** What a drain would do. */
+    public String effect() {
+        MaintenanceView now = Objects.requireNonNull(left);
+        String effect = "This closes " + Words.count(now.connections(), "connection") + " and moves "
+                + Words.count(now.leaders(), "leader") + ".";
+        List<String> staying = now.staying();
+        if (staying.isEmpty()) {
+            return effect;
+        }
+        return effect + " No other node can lead " + Words.count(staying.size(), "queue")
+                + ", which a stop of this node would take away: "
+                + String.join(", ", staying.subList(0, Math.min(NAMED_MAX, staying.size())))
+                + (staying.size() > NAMED_MAX ? " and others." : ".");
+    }
+}

@@ -1,0 +1,71 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.web.FormAction;
+import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Words;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.MoveView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+/** A move of messages, as its page shows it. */
+public record MoveRow(String vhost, MoveView move) {
+    /** A queue that has got messages. */
+    public record Destination(String name, String link, String count) {}
+
+    public String title() {
+        String destination = Objects.requireNonNullElse(move.request().destination(), "the dead-letter exchange");
+        return switch (move.request().action()) {
+            case MoveRequest.REQUEUE -> "Requeue dead letters";
+            case MoveRequest.DEAD_LETTER -> "Dead-letter to " + destination;
+            default -> "Move to " + destination;
+        };
+    }
+
+    public String started() {
+        return "Started " + Words.time(Instant.ofEpochMilli(move.startedAtMillis())) + " UTC on " + move.node();
+    }
+
+    public Pill state() {
+        return switch (move.state()) {
+            case MoveView.RUNNING -> move.reason() == null ? Pill.of("busy", "moving") : Pill.of("warn", "waiting");
+            case MoveView.DONE -> move.kept().isEmpty() ? Pill.of("ok", "done") : Pill.of("warn", "done, some stay");
+            case MoveView.FAILED -> Pill.of("bad", "stopped");
+            default -> Pill.of("", move.state());
+        };
+    }
+
+    /** The messages that have moved or stay. */
+    public long handled() {
+        return move.moved()
+                + move.kept().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public String sentence() {
+        String reason = move.reason();
+        String moved = Words.number(move.moved()) + " of " + Words.count(move.total(), "message") + " moved."
+                + (reason == null ? "" : " " + FormAction.sentence(reason));
+        if (!move.hasEnded() || handled() >= move.total()) {
+            return moved;
+        }
+        return moved
+                + (move.state().equals(MoveView.DONE)
+                        ? " The others were no longer ready when their turn came."
+                        : " The others were left in the queue.");
+    }
+
+    public List<Destination> destinations() {
+        return move.destinations().entrySet().stream()
+                .map(each -> new Destination(
+                        each.getKey(), Paths.queue(vhost, each.getKey()), Words.number(each.getValue())))
+                .toList();
+    }
+
+    public List<String> kept() {
+        return move.kept().entrySet().stream()
+                .map(each -> Words.number(each.getValue()) + " left here, because " + each.getKey())
+                .toList();
+    }
+}

@@ -1,0 +1,70 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.Answers;
+import io.leveret.admin.web.Api;
+import io.leveret.admin.web.JsonBody;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.MoveView;
+import io.leveret.model.view.TailedMessage;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+
+/** Leveret's additions below /api/queues: moves of messages, the tail, and the choice of the leader. */
+@Api
+class QueueActionApi {
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    QueueActionApi(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    @PostMapping("/queues/{vhost}/{name}/moves")
+    ResponseEntity<Object> move(
+            @PathVariable String vhost,
+            @PathVariable String name,
+            @RequestBody(required = false) byte @Nullable [] body) {
+        JsonBody fields = JsonBody.of(body).require("action");
+        MoveRequest request = new MoveRequest(
+                fields.text("action", ""),
+                fields.has("destination") ? fields.text("destination", "") : null,
+                fields.has("count") ? Integer.valueOf(fields.integer("count", 0)) : null);
+        return Answers.of(commands.apply(QueueMutations.move(vhost, name, request)));
+    }
+
+    @GetMapping("/queues/{vhost}/{name}/moves")
+    Object moves(@PathVariable String vhost, @PathVariable String name) {
+        return queries.list(QueueMutations.path(vhost, name).plus("moves"), MoveView.class);
+    }
+
+    @DeleteMapping("/queues/{vhost}/{name}/moves")
+    ResponseEntity<Object> cancel(@PathVariable String vhost, @PathVariable String name) {
+        return Answers.of(commands.apply(QueueMutations.cancelMove(vhost, name)));
+    }
+
+    @GetMapping("/queues/{vhost}/{name}/tail")
+    Object tail(@PathVariable String vhost, @PathVariable String name) {
+        return queries.list(QueueMutations.path(vhost, name).plus("tail"), TailedMessage.class);
+    }
+
+    @PutMapping("/queues/{vhost}/{name}/leader")
+    @Needs(Tag.ADMINISTRATOR)
+    ResponseEntity<Object> moveLeader(
+            @PathVariable String vhost,
+            @PathVariable String name,
+            @RequestBody(required = false) byte @Nullable [] body) {
+        String node = JsonBody.of(body).require("node").text("node", "");
+        return Answers.of(commands.apply(QueueMutations.moveLeader(vhost, name, node)));
+    }
+}

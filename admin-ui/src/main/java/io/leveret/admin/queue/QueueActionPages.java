@@ -1,0 +1,137 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.FormAction;
+import io.leveret.admin.web.Frame;
+import io.leveret.admin.web.Json;
+import io.leveret.admin.web.NoAccessException;
+import io.leveret.admin.web.Page;
+import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.Words;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.view.MoveView;
+import io.leveret.model.view.QueueFigures;
+import io.leveret.model.view.QueueView;
+import io.leveret.model.view.TailedMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** The pages that move the messages of a queue and show its tail, and the button that moves its leader. */
+@Page
+class QueueActionPages {
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    QueueActionPages(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    /** @param started the id of the move that the user has just started, to notice when it vanishes with its node */
+    @GetMapping("/queue/moves")
+    String moves(
+            @RequestParam String in,
+            @RequestParam String name,
+            @RequestParam(defaultValue = "") String started,
+            @ModelAttribute("frame") Frame frame,
+            Model model) {
+        ControlPath path = open(in, name, frame, model);
+        QueueFigures figures = queries.get(path, QueueView.class).figures();
+        List<MoveView> moves = queries.list(path.plus("moves"), MoveView.class);
+        model.addAttribute("ready", Words.number(figures == null ? null : figures.ready()));
+        model.addAttribute(
+                "moves", moves.stream().map(each -> new MoveRow(in, each)).toList());
+        model.addAttribute(
+                "vanished",
+                !started.isEmpty() && moves.stream().noneMatch(each -> each.id().equals(started)));
+        return "queue/moves";
+    }
+
+    @PostMapping("/queue/moves")
+    String move(
+            @RequestParam String in,
+            @RequestParam String name,
+            @RequestParam Map<String, String> fields,
+            @ModelAttribute("frame") Frame frame,
+            RedirectAttributes flash) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        String back = "redirect:" + Paths.moves(in, name);
+        String action = fields.getOrDefault("do", "");
+        String destination = fields.getOrDefault("destination", "");
+        String count = fields.getOrDefault("count", "").strip();
+        String refusal = "“At most” takes a whole number below a billion. Leave it empty for all ready messages.";
+        if (count.matches("[0-9]{0,9}")) {
+            MoveRequest request = new MoveRequest(
+                    action,
+                    destination.isEmpty() ? null : destination,
+                    count.isEmpty() ? null : Integer.valueOf(count));
+            try {
+                String answer =
+                        commands.apply(QueueMutations.move(in, name, request)).body();
+                return back + "&started="
+                        + Paths.encoded(Json.parse(answer).path("id").asString(""));
+            } catch (BrokerRefusedException refused) {
+                refusal = refused.status() == 401
+                        ? "This takes the permissions to read the queue and to write to amq.default."
+                        : FormAction.sentence(refused.error().reason());
+            }
+        }
+        flash.addFlashAttribute("refused", refusal)
+                .addFlashAttribute("tried", action)
+                .addFlashAttribute("destination", destination)
+                .addFlashAttribute("count", count);
+        return back;
+    }
+
+    @PostMapping("/queue/moves/cancel")
+    String cancel(
+            @RequestParam String in,
+            @RequestParam String name,
+            @ModelAttribute("frame") Frame frame,
+            RedirectAttributes flash) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        FormAction.run(flash, () -> {
+            commands.apply(QueueMutations.cancelMove(in, name));
+            return "The move is cancelled. Messages that have moved do not come back.";
+        });
+        return "redirect:" + Paths.moves(in, name);
+    }
+
+    @GetMapping("/queue/tail")
+    String tail(@RequestParam String in, @RequestParam String name, @ModelAttribute("frame") Frame frame, Model model) {
+        List<TailRow> rows = new ArrayList<>();
+        queries.list(open(in, name, frame, model).plus("tail"), TailedMessage.class)
+                .forEach(each -> rows.add(0, new TailRow(each)));
+        model.addAttribute("rows", rows);
+        return "queue/tail";
+    }
+
+    @PostMapping("/queue/leader")
+    @Needs(Tag.ADMINISTRATOR)
+    String moveLeader(
+            @RequestParam String in, @RequestParam String name, @RequestParam String node, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            commands.apply(QueueMutations.moveLeader(in, name, node));
+            return node + " leads the queue now.";
+        });
+        return "redirect:" + Paths.queue(in, name);
+    }
+
+    private static ControlPath open(String in, String name, Frame frame, Model model) {
+        NoAccessException.unlessVisible(frame.user(), in);
+        model.addAttribute("vhost", in).addAttribute("name", name).addAttribute("queueLink", Paths.queue(in, name));
+        return QueueMutations.path(in, name);
+    }
+}

@@ -1,0 +1,29 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.web.Json;
+import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Words;
+import io.leveret.model.view.TailedMessage;
+
+/** A message in the tail of a queue, as the page shows it. */
+public record TailRow(TailedMessage message) {
+    public Pill state() {
+        return Pill.of(message.state().equals("unacked") ? "busy" : "", message.state());
+    }
+
+    public String head() {
+        TailedMessage.Content content = message.content();
+        String size = Words.bytes(message.payloadBytes());
+        if (content == null) {
+            return size + " on disk, not read for this page";
+        }
+        return "Exchange " + Words.exchange(content.exchange()) + ", key “" + content.routingKey() + "”, " + size
+                + (content.isCut() ? ", only the beginning" : "")
+                + (content.payloadEncoding().equals("base64") ? ", shown as base64" : "");
+    }
+
+    public String properties() {
+        TailedMessage.Content content = message.content();
+        return content == null || content.properties().isEmpty() ? "" : Json.text(content.properties());
+    }
+}

@@ -1,0 +1,116 @@
+package io.leveret.admin.vhost;
+
+import io.leveret.admin.cluster.BindingMutations;
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.FormAction;
+import io.leveret.admin.web.Frame;
+import io.leveret.admin.web.Page;
+import io.leveret.model.control.BindingDeclaration;
+import io.leveret.model.control.QueueDeclaration;
+import io.leveret.model.control.VhostDeclaration;
+import io.leveret.model.view.BindingView;
+import io.leveret.model.view.QueueView;
+import io.leveret.model.view.VhostView;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** Admin &gt; Tracing: switches the firehose of a vhost, and collects its copies in a queue whose tail shows them. */
+@Page
+@Needs(Tag.ADMINISTRATOR)
+class TracingPages {
+    private static final String EXCHANGE = "amq.rabbitmq.trace";
+    private static final String QUEUE = "leveret.trace";
+    private static final String BACK = "redirect:/tracing";
+
+    /**
+     * The limits keep a forgotten trace from filling a node. Its dead letters go in a circle and so are dropped: a
+     * policy for all queues would otherwise put them among the real ones.
+     */
+    private static final QueueDeclaration COLLECTOR = new QueueDeclaration(
+            false,
+            false,
+            Map.of(
+                    "x-max-length",
+                    1_000,
+                    "x-max-length-bytes",
+                    16 << 20,
+                    "x-overflow",
+                    "drop-head",
+                    "x-dead-letter-exchange",
+                    "",
+                    "x-dead-letter-routing-key",
+                    QUEUE),
+            null);
+
+    private final BrokerQueries queries;
+    private final BrokerCommands commands;
+
+    TracingPages(BrokerQueries queries, BrokerCommands commands) {
+        this.queries = queries;
+        this.commands = commands;
+    }
+
+    @GetMapping("/tracing")
+    String page(@ModelAttribute("frame") Frame frame, Model model) {
+        Map<String, List<BindingView>> traced = new TreeMap<>();
+        for (VhostView each : queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class)) {
+            if (each.isTracing() && frame.shows(each.name())) {
+                traced.put(
+                        each.name(),
+                        queries.list(
+                                ControlPath.of("exchanges", each.name(), EXCHANGE, "bindings", "source"),
+                                BindingView.class));
+            }
+        }
+        model.addAttribute("traced", traced);
+        return "vhost/tracing";
+    }
+
+    @PostMapping("/tracing/start")
+    String start(@RequestParam String in, @RequestParam(defaultValue = "") String pattern, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            if (!pattern.isEmpty()) {
+                commands.apply(Mutation.put("queue", in, QUEUE, collector(in), COLLECTOR));
+                commands.apply(
+                        BindingMutations.bind(in, EXCHANGE, "q", QUEUE, new BindingDeclaration(pattern, Map.of())));
+            }
+            trace(in, true);
+            return "Tracing is on in " + in + ".";
+        });
+        return BACK;
+    }
+
+    @PostMapping("/tracing/stop")
+    String stop(@RequestParam String in, RedirectAttributes flash) {
+        FormAction.run(flash, () -> {
+            trace(in, false);
+            boolean hasCopies = queries.find(collector(in).withoutStatistics(), QueueView.class)
+                    .isPresent();
+            return "Tracing is off in " + in + "."
+                    + (hasCopies ? " The queue " + QUEUE + " keeps its copies and patterns until you delete it." : "");
+        });
+        return BACK;
+    }
+
+    private static ControlPath collector(String vhost) {
+        return ControlPath.of("queues", vhost, QUEUE);
+    }
+
+    private void trace(String vhost, boolean isOn) {
+        // This refuses a vhost that was deleted meanwhile. Saving would create it again.
+        queries.get(VhostMutations.path(vhost).withoutStatistics(), VhostView.class);
+        commands.apply(VhostMutations.save(vhost, new VhostDeclaration(null, null, isOn, null)));
+    }
+}
