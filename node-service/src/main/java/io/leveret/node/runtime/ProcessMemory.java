@@ -2,6 +2,7 @@ package io.leveret.node.runtime;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -22,6 +23,7 @@ final class ProcessMemory implements MemoryReadings {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
 
+private final List<BufferPoolMXBean> directPools = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream().filter(pool -> pool.getName().equals("direct")).toList();
     private final @Nullable MemoryPoolMXBean old = heapPools.stream()
             .filter(pool -> pool.getName().matches(".*(Old|Tenured).*"))
             .findFirst()
@@ -52,7 +54,13 @@ final class ProcessMemory implements MemoryReadings {
             }
         }
         // Committed memory that was never used is not resident, so the difference can be too low.
-        return Math.max(oldBytes(), residentBytes() - idle);
+        return Math.max(oldBytes() + besideTheHeapBytes(), residentBytes() - idle);
+    }
+
+    /** Classes, compiled code and direct buffers. */
+    private long besideTheHeapBytes() {
+        return ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage().getUsed()
+                + directPools.stream().mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
     }
 
     @Override
