@@ -286,6 +286,16 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only GalleryIT, which no other build runs: docs/gallery.md. -->
+      <id>gallery</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>GalleryIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only UpgradeIT, which no other build runs: docs/upgrading.md. -->
       <id>upgrade</id>
       <properties>

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -44,6 +46,7 @@ final class Operator implements AutoCloseable {
         options.addArguments(
                 "--headless=new",
                 "--window-size=1400,1400",
+                "--hide-scrollbars",
                 "--no-sandbox",
                 "--disable-dev-shm-usage",
                 "--disable-gpu",
@@ -103,6 +106,43 @@ final class Operator implements AutoCloseable {
 
     void picture(String name) throws IOException {
         Files.write(SCREENSHOTS.resolve(name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
+    }
+
+    /** The targets of the links that match, as the page has them. */
+    List<String> links(String selector) {
+        return await().until(
+                        () -> browser.findElements(By.cssSelector(selector)).stream()
+                                .map(each -> each.getDomAttribute("href"))
+                                .toList(),
+                        found -> !found.isEmpty());
+    }
+
+    /**
+     * Takes pictures of the whole page, light and dark, on a screen of this width.
+     *
+     * @return the width that the page needs, in pixels
+     */
+    int pictures(String name, int width) throws IOException {
+        screen(width, 600);
+        screen(width, size("scrollHeight"));
+        for (String scheme : List.of("dark", "light")) {
+            browser.executeCdpCommand(
+                    "Emulation.setEmulatedMedia",
+                    Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+            picture(name + "-" + width + "-" + scheme);
+        }
+        return size("scrollWidth");
+    }
+
+    /** A window cannot be as narrow as a phone. */
+    private void screen(int width, int height) {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    private int size(String property) {
+        return ((Number) browser.executeScript("return document.documentElement." + property)).intValue();
     }
 
     /** Tries again while an element is not there yet, or a refresh has just replaced it. */

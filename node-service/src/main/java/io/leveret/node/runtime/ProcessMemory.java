@@ -23,7 +23,10 @@ final class ProcessMemory implements MemoryReadings {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
 
-private final List<BufferPoolMXBean> directPools = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream().filter(pool -> pool.getName().equals("direct")).toList();
+    private final List<BufferPoolMXBean> directPools =
+            ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                    .filter(pool -> pool.getName().equals("direct"))
+                    .toList();
     private final @Nullable MemoryPoolMXBean old = heapPools.stream()
             .filter(pool -> pool.getName().matches(".*(Old|Tenured).*"))
             .findFirst()
@@ -60,7 +63,9 @@ private final List<BufferPoolMXBean> directPools = ManagementFactory.getPlatform
     /** Classes, compiled code and direct buffers. */
     private long besideTheHeapBytes() {
         return ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage().getUsed()
-                + directPools.stream().mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
+                + directPools.stream()
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
     }
 
     @Override
