@@ -79,6 +79,7 @@ class GalleryIT {
 
     private void take(Operator operator, String name, String path) throws IOException {
         operator.opens(path);
+        assertThat(operator.reads("body", "")).as(path).doesNotContain("no such page", "did not work");
         for (int width : WIDTHS) {
             if (operator.pictures(name, width) > width) {
                 tooWide.add(name + " at " + width);
