@@ -205,9 +205,9 @@ final class Broker {
             memory = open(new MemoryWatch());
             alarms = new ClusterAlarms(config.nodeName(), loops.next(), amqp.connections(), replicas);
             hangingDisk = new HangingDisk(store, alarms);
-            publishEvents(changes);
+            BrokerEvents events = publishEvents(changes);
             bridges = open(newBridges());
-            control = BrokerControl.scope(config, version, parts());
+            control = BrokerControl.scope(config, version, parts(events));
             bridges.followDefinitions(new FollowedCluster(control));
             isComplete = true;
         } finally {
@@ -217,12 +217,13 @@ final class Broker {
         }
     }
 
-    private void publishEvents(WorkerPool changes) {
+    private BrokerEvents publishEvents(WorkerPool changes) {
         BrokerEvents events = new BrokerEvents(store, clock, vhosts::publishEvent);
         Predicate<String> isHidden = name -> name.equals(Migration.PARAMETER) || FeatureFlags.owns(name);
         store.reportOwnChanges(new DefinitionEvents(events, changes, isHidden)::changed);
         amqp.connections().publishEvents(events);
         alarms.publishEvents(events);
+        return events;
     }
 
     /** Reads the journal. What it has decides whether this node can return after a forced start. */
@@ -249,7 +250,7 @@ final class Broker {
     }
 
     /** Sets what the control API shows. Called when all parts exist. */
-    private BrokerControl.Parts parts() {
+    private BrokerControl.Parts parts(BrokerEvents events) {
         return new BrokerControl.Parts(
                 store,
                 replicas,
@@ -258,7 +259,8 @@ final class Broker {
                 vhosts,
                 authenticator,
                 permissions,
-                amqp.connections(),
+                amqp,
+                events,
                 planner,
                 bridges,
                 disk,

@@ -5,11 +5,12 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
-import io.leveret.node.amqp.server.ConnectionRegistry;
+import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.move.MessageMoves;
+import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -23,6 +24,7 @@ import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.LedQueues;
 import io.leveret.node.control.ListenerCertificates;
 import io.leveret.node.journal.Journal;
+import io.leveret.node.log.NodeLog;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.QueueChurn;
@@ -57,7 +59,8 @@ final class BrokerControl {
             VirtualHosts vhosts,
             Authenticator authenticator,
             Permissions permissions,
-            ConnectionRegistry connections,
+            AmqpServer amqp,
+            BrokerEvents events,
             ControlScope.Planner planner,
             Bridges bridges,
             ResourceWatch disk,
@@ -72,7 +75,7 @@ final class BrokerControl {
                 config.nodeName().value(),
                 version,
                 config.data(),
-                List.of(),
+                List.of(NodeLog.location()),
                 (int) config.netTickTime().toSeconds(),
                 parts.clock.nanoTime(),
                 parts.memory::isHigh,
@@ -87,7 +90,7 @@ final class BrokerControl {
         QueueChurn churn = new QueueChurn(config.nodeName(), parts.vhosts::queueDeclares);
         parts.store.addListener(churn);
         LocalFigures figures = new LocalFigures(
-                facts, parts.connections, parts.queues, churn, parts.clock, () -> !parts.store.hasMajority());
+                facts, parts.amqp.connections(), parts.queues, churn, parts.clock, () -> !parts.store.hasMajority());
         return new ControlScope(
                 parts.store,
                 parts.vhosts,
@@ -97,12 +100,14 @@ final class BrokerControl {
                 figures,
                 new ReplicatedQueues(parts.replicas),
                 new AlarmThresholds(parts.memory, parts.disk),
-                parts.connections::closeConnection,
+                parts.amqp.connections()::closeConnection,
                 parts.planner,
                 new MessageMoves(config.nodeName(), parts.store, parts.clock, figures::blockedBy),
                 parts.bridges,
                 config.shovels(),
-                listeners(config),
+                new Ports(listeners(config), parts.amqp),
+                parts.events,
+                config.shown(),
                 () -> certificates(config),
                 version,
                 parts.randomness,
@@ -157,6 +162,28 @@ final class BrokerControl {
                     each.address().getPort()));
         }
         return List.copyOf(listeners);
+    }
+
+    /** The configured ports, of which those for AMQP can be suspended. */
+    private record Ports(List<ListenerView> all, AmqpServer amqp) implements ControlScope.Listeners {
+        @Override
+        public List<ListenerView> open() {
+            return areSuspended()
+                    ? all.stream()
+                            .filter(each -> !each.protocol().startsWith("amqp"))
+                            .toList()
+                    : all;
+        }
+
+        @Override
+        public boolean areSuspended() {
+            return amqp.isSuspended();
+        }
+
+        @Override
+        public void setSuspended(boolean areSuspended) {
+            amqp.setSuspended(areSuspended);
+        }
     }
 
     /** Changes the limits of this node's alarms. */

@@ -68,6 +68,13 @@ final class ClusterEntry {
         return roster.isEmpty() && hasLog() ? Optional.of(new Roster(Roster.NO_ID, config.members())) : roster;
     }
 
+    /** Whether the data folder belongs to this cluster, which still has the node as a member. */
+    boolean isMemberOf(Roster cluster) throws IOException {
+        return cluster.has(config.nodeName())
+                && stored().filter(own -> own.clusterId().equals(cluster.clusterId()))
+                        .isPresent();
+    }
+
     /** Why {@link #find} waits for other nodes; empty if it does not. */
     String obstacle() {
         return obstacle;

@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.NamedThreads;
 import java.io.File;
 import java.io.IOException;
@@ -34,7 +35,9 @@ public final class NodeApplication {
         NodeConfig config;
         try {
             settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName());
-            NodeLog.configure(settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"));
+            NodeLog.configure(
+                    settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"),
+                    settings.environment().getOrDefault("LEVERET_LOG_FILE", ""));
             config = NodeConfig.fromEnvironment(settings.environment());
         } catch (ConfigException | InvalidSettingsException | IllegalArgumentException e) {
             end(EXIT_CONFIG, e);

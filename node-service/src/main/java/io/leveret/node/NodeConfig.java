@@ -3,6 +3,7 @@ package io.leveret.node;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.prometheus.MetricsEndpoint;
+import io.leveret.node.runtime.ShownSettings;
 import io.leveret.node.shovel.ShovelDefinition;
 import io.leveret.node.standby.StandbySettings;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param shovels the static shovels
  * @param tls null: AMQP without TLS only
  * @param standby null: no other process waits for the data of this node
+ * @param shown the variables that all this was read from, without secrets
  */
 public record NodeConfig(
         NodeName nodeName,
@@ -49,7 +51,8 @@ public record NodeConfig(
         List<ShovelDefinition> shovels,
         FirstStart firstStart,
         @Nullable TlsSettings tls,
-        @Nullable StandbySettings standby) {
+        @Nullable StandbySettings standby,
+        Map<String, String> shown) {
 
     /** About 31 years. */
     private static final int CONSUMER_TIMEOUT_SECONDS_MAX = 1_000_000_000;
@@ -98,7 +101,8 @@ public record NodeConfig(
                 settings.shovels(),
                 FirstStart.read(settings, name.value()),
                 TlsSettings.read(settings),
-                standby(settings, members.get(0), isAlone));
+                standby(settings, members.get(0), isAlone),
+                ShownSettings.variables(environment));
     }
 
     private static boolean isWitness(EnvironmentSettings settings) {

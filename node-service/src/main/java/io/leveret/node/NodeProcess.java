@@ -412,15 +412,25 @@ final class NodeProcess implements NodeControl, MemberControl {
     public Optional<List<QueueName>> join(String control) {
         return whileStopped(() -> {
             Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
-            boolean isSame = entry.stored()
-                    .filter(own -> own.clusterId().equals(cluster.clusterId()))
-                    .isPresent();
-            if (isSame && cluster.has(config.nodeName())) {
+            if (entry.isMemberOf(cluster)) {
                 return Optional.empty();
             }
             List<QueueName> lost = reset(false);
             withFolder(() -> entry.enter(cluster, true));
             return Optional.of(lost);
+        });
+    }
+
+    @Override
+    public void updateMembers(String control) {
+        whileStopped(() -> {
+            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
+            if (!entry.isMemberOf(cluster)) {
+                throw new IOException(
+                        "the node at " + control + " does not have this one in its cluster. Use join_cluster");
+            }
+            withFolder(() -> entry.enter(cluster, false));
+            return true;
         });
     }
 

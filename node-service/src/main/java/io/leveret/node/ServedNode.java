@@ -35,12 +35,14 @@ final class ServedNode implements AutoCloseable {
         opened.add(new ControlServer(
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
-                () -> isReady && !isDrained()));
+                () -> isReady && !refusesClients()));
     }
 
-    private boolean isDrained() {
+    private boolean refusesClients() {
         ControlScope scope = process.scope();
-        return scope != null && scope.store().cluster().isDraining(scope.store().localNode());
+        return scope != null
+                && (scope.listeners().areSuspended()
+                        || scope.store().cluster().isDraining(scope.store().localNode()));
     }
 
     /** See {@link NodeProcess#boot}. */

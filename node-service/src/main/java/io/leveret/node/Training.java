@@ -7,6 +7,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.WorkerPool;
@@ -57,7 +58,7 @@ public final class Training {
     public static void main(String[] arguments) {
         int status = 0;
         try {
-            NodeLog.configure("info");
+            NodeLog.configure("info", "");
             run(Path.of(arguments[0]), 1);
         } catch (Exception e) {
             LOG.error("the training has failed", e);

@@ -141,7 +141,8 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 clock,
                 faults);
         store.addListener(new Evictions(amqp.connections(), store));
-        amqp.connections().publishEvents(new BrokerEvents(store, clock, vhosts::publishEvent));
+        BrokerEvents events = new BrokerEvents(store, clock, vhosts::publishEvent);
+        amqp.connections().publishEvents(events);
         metadata.apply(FirstDefinitions.form(
                 "test",
                 new byte[16],
@@ -164,7 +165,8 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                         vhosts,
                         authenticator,
                         permissions,
-                        amqp.connections(),
+                        amqp,
+                        events,
                         new StayingPlanner(),
                         bridges,
                         ResourceWatch.ofFolder(folder, 0),

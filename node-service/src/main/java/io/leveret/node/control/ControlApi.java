@@ -27,6 +27,7 @@ public final class ControlApi {
         Routes routes = new Routes();
 
         new NodeResource(resources).addTo(routes);
+        new DiagnosticsResource(resources).addTo(routes);
         new ForgetResource(resources).addTo(routes);
         new OverviewResource(resources).addTo(routes);
         new PastResource(resources).addTo(routes);

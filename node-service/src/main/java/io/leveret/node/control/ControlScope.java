@@ -7,6 +7,7 @@ import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.move.MessageMoves;
+import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -18,6 +19,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.shovel.ShovelDefinition;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
@@ -26,7 +28,7 @@ import java.util.function.ToLongFunction;
  * @param bridges the shovels and other bridges of this node
  * @param staticShovels from the configuration of this node
  * @param version the version of the product
- * @param listeners the ports of this node
+ * @param settings the variables in effect, without secrets
  * @param certificates the certificates of the listener with TLS
  */
 public record ControlScope(
@@ -43,7 +45,9 @@ public record ControlScope(
         MessageMoves moves,
         Bridges bridges,
         List<ShovelDefinition> staticShovels,
-        List<ListenerView> listeners,
+        Listeners listeners,
+        BrokerEvents events,
+        Map<String, String> settings,
         ListenerCertificates.Source certificates,
         String version,
         Randomness randomness,
@@ -54,6 +58,21 @@ public record ControlScope(
     public interface Connections {
         /** Closes one connection with code 320. @return false when there is no connection of that name */
         boolean close(String name, String reason);
+    }
+
+    /** The ports of this node. */
+    public interface Listeners {
+        /** Those that are open now. */
+        List<ListenerView> open();
+
+        boolean areSuspended();
+
+        /**
+         * Closes the ports for AMQP, or opens them again. Connections stay.
+         *
+         * @throws IllegalStateException when a port is taken
+         */
+        void setSuspended(boolean areSuspended);
     }
 
     /** Sets the limits at which this node raises alarms. */

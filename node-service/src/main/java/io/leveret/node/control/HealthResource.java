@@ -155,8 +155,9 @@ final class HealthResource {
             throw ControlRefusal.badRequest("Invalid port");
         }
         int port = Integer.parseInt(request.part(0));
-        List<Integer> ports =
-                resources.scope().listeners().stream().map(ListenerView::port).toList();
+        List<Integer> ports = resources.scope().listeners().open().stream()
+                .map(ListenerView::port)
+                .toList();
         return ports.contains(port)
                 ? Answer.of(Map.of("status", "ok", "port", port))
                 : failed(Map.of("status", "failed", "reason", "No active listener", "missing", port, "ports", ports));
@@ -165,7 +166,7 @@ final class HealthResource {
     private Answer protocol(ControlRequest request) {
         String asked = request.part(0);
         String protocol = asked.startsWith("amqp0") || asked.equals("amqp091") ? "amqp" : asked;
-        List<String> protocols = resources.scope().listeners().stream()
+        List<String> protocols = resources.scope().listeners().open().stream()
                 .map(ListenerView::protocol)
                 .toList();
         return protocols.contains(protocol)

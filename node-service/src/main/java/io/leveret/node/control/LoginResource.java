@@ -17,7 +17,14 @@ final class LoginResource {
     void addTo(Routes routes) {
         routes.add("GET", "auth/attempts/{}", request -> at(request, "", list(LoginAttempts::protocols)))
                 .add("GET", "auth/attempts/{}/source", request -> at(request, "/source", list(LoginAttempts::sources)))
-                .add("DELETE", "auth/attempts/{}", request -> at(request, "", LoginResource::reset));
+                .add("DELETE", "auth/attempts/{}", request -> at(request, "", LoginResource::reset))
+                .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
+                .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
+    }
+
+    private Answer trackSources(boolean isOn) {
+        resources.scope().authenticator().attempts().trackSources(isOn);
+        return Answer.done();
     }
 
     private static Function<LoginAttempts, Answer> list(Function<LoginAttempts, List<LoginAttempts.Row>> rows) {

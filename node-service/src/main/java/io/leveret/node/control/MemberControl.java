@@ -43,6 +43,13 @@ public interface MemberControl {
     Optional<List<QueueName>> join(String control);
 
     /**
+     * Takes the members and their addresses from another node, for the next start.
+     *
+     * @throws IllegalStateException when the broker is not stopped, or that node does not know this one as a member
+     */
+    void updateMembers(String control);
+
+    /**
      * The metadata on the disk of this node.
      *
      * @throws IllegalStateException when the broker is not stopped

@@ -33,10 +33,13 @@ final class NodeResource {
                 .add("POST", "node/process/force_reset", request -> reset(true))
                 .add("POST", "node/process/join_cluster", this::join)
                 .add("POST", "node/process/rename", this::rename)
+                .addForOperator("POST", "node/process/update_cluster_nodes", this::updateMembers)
                 .add(
                         "GET",
                         "node/listeners",
-                        request -> Answer.of(resources.scope().listeners()))
+                        request -> Answer.of(resources.scope().listeners().open()))
+                .addForOperator("POST", "node/listeners/suspend", request -> suspend(true))
+                .addForOperator("POST", "node/listeners/resume", request -> suspend(false))
                 .add("GET", "node/report", this::report)
                 .add("PUT", "node/memory-limit", this::limitMemory)
                 .add("PUT", "node/disk-limit", this::limitDisk);
@@ -118,6 +121,15 @@ final class NodeResource {
                 .join(control)
                 .map(NodeResource::deleted)
                 .orElse(Answer.of(Map.of("already_member", true))));
+    }
+
+    private Answer updateMembers(ControlRequest request) {
+        String control = request.required("control").asString("");
+        return acted(() -> resources.node().member().updateMembers(control));
+    }
+
+    private Answer suspend(boolean areSuspended) {
+        return acted(() -> resources.scope().listeners().setSuspended(areSuspended));
     }
 
     private Answer rename(ControlRequest request) {

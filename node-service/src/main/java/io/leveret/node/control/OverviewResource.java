@@ -114,7 +114,7 @@ final class OverviewResource {
 
     /** The listeners of the nodes that answer. */
     static List<ListenerView> listeners(ClusterView cluster, ClusterImage image) {
-        List<ListenerView> list = new ArrayList<>(cluster.scope().listeners());
+        List<ListenerView> list = new ArrayList<>(cluster.scope().listeners().open());
         NodeName self = cluster.scope().store().localNode();
         List<NodeName> others = image.nodes().values().stream()
                 .filter(ClusterNode::isLive)

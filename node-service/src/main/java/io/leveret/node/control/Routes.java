@@ -45,6 +45,16 @@ final class Routes {
         return this;
     }
 
+    /** Adds a route that refuses every user, and serves only the command line. */
+    Routes addForOperator(String method, String path, Handler handler) {
+        return add(method, path, request -> {
+            if (request.user() != null) {
+                throw ControlRefusal.accessRefused();
+            }
+            return handler.handle(request);
+        });
+    }
+
     /** The method and path of every route, such as {@code PUT queues/{}/{}}. */
     List<String> names() {
         return all.stream()

@@ -143,11 +143,20 @@ class PeersTest {
                 null,
                 null,
                 List.of(),
-                List.of(new ListenerView(SELF.value(), "amqp", "::", 1)),
+                new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false),
+                null,
+                Map.of(),
                 List::of,
                 "1",
                 randomness,
                 loops.next());
+    }
+
+    private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlScope.Listeners {
+        @Override
+        public void setSuspended(boolean areSuspended) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     /** The figures of a node that is low on memory. */

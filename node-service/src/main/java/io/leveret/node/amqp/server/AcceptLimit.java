@@ -45,6 +45,10 @@ public final class AcceptLimit {
         listener.config().setAutoRead(sockets < socketsMax);
     }
 
+    synchronized void remove(Channel listener) {
+        listeners.remove(listener);
+    }
+
     /** A listener has accepted this socket. */
     void accepted(Channel socket) {
         count(1);

@@ -7,6 +7,7 @@ import io.leveret.node.tls.TlsProtocols;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
@@ -44,6 +45,7 @@ public final class AmqpServer implements AutoCloseable {
     private final AcceptLimit limit = AcceptLimit.ofProcess();
     private final List<Channel> listeners = new ArrayList<>();
     private int tlsPort;
+    private volatile boolean isSuspended;
 
     public AmqpServer(
             AmqpServerConfig config, BrokerServices services, EventLoops loops, NodeClock clock, FaultHandler faults) {
@@ -74,7 +76,7 @@ public final class AmqpServer implements AutoCloseable {
      *
      * @return the last port without TLS; 0 when there is none
      */
-    public int start() {
+    public synchronized int start() {
         int port = 0;
         for (InetSocketAddress address : config.addresses()) {
             port = listen(address, this::initPipeline);
@@ -91,6 +93,27 @@ public final class AmqpServer implements AutoCloseable {
             }
         }
         return port;
+    }
+
+    /**
+     * Closes the ports of a server that listens, or opens them again. Connections stay. Blocks; not for event loops.
+     *
+     * @throws IllegalStateException when a port is taken; all stay closed then
+     */
+    public synchronized void setSuspended(boolean isWanted) {
+        if (isWanted && !listeners.isEmpty()) {
+            closeListeners();
+            isSuspended = true;
+            LOG.warn("the ports for AMQP are closed until resume_listeners");
+        } else if (!isWanted && isSuspended) {
+            start();
+            isSuspended = false;
+        }
+    }
+
+    /** Whether an operator has closed the ports. */
+    public boolean isSuspended() {
+        return isSuspended;
     }
 
     /** The last port with TLS; 0 before {@link #start}, and when TLS is not configured. */
@@ -114,7 +137,15 @@ public final class AmqpServer implements AutoCloseable {
                         pipeline.accept(socket);
                     }
                 });
-        Channel bound = bootstrap.bind(address).syncUninterruptibly().channel();
+        ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
+        if (!binding.isSuccess()) {
+            closeListeners();
+            throw new IllegalStateException(
+                    "port " + address.getPort() + " cannot be opened: "
+                            + binding.cause().getMessage(),
+                    binding.cause());
+        }
+        Channel bound = binding.channel();
         listeners.add(bound);
         limit.add(bound);
         return ((InetSocketAddress) bound.localAddress()).getPort();
@@ -147,7 +178,13 @@ public final class AmqpServer implements AutoCloseable {
 
     /** Stops listening. Open connections stay; {@link ConnectionRegistry#closeAll} closes them. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        isSuspended = false;
+        closeListeners();
+    }
+
+    private void closeListeners() {
+        listeners.forEach(limit::remove);
         listeners.forEach(each -> each.close().syncUninterruptibly());
         listeners.clear();
     }

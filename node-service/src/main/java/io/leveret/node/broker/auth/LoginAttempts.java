@@ -28,6 +28,8 @@ public final class LoginAttempts {
         }
     };
 
+    private boolean tracksSources = true;
+
     /** The user, address and protocol of an attempt. */
     private record Source(String address, String user, String protocol) {}
 
@@ -56,8 +58,15 @@ public final class LoginAttempts {
     public synchronized void count(String protocol, InetAddress from, String user, boolean isSuccess) {
         String name = user.length() > NAME_LENGTH_MAX ? user.substring(0, NAME_LENGTH_MAX) : user;
         byProtocol.computeIfAbsent(protocol, key -> new Counts()).add(isSuccess);
-        bySource.computeIfAbsent(new Source(from.getHostAddress(), name, protocol), key -> new Counts())
-                .add(isSuccess);
+        if (tracksSources) {
+            bySource.computeIfAbsent(new Source(from.getHostAddress(), name, protocol), key -> new Counts())
+                    .add(isSuccess);
+        }
+    }
+
+    /** Whether further attempts are counted by user and address, too. They are at first. */
+    public synchronized void trackSources(boolean isOn) {
+        tracksSources = isOn;
     }
 
     /** A row for each protocol that was used. */

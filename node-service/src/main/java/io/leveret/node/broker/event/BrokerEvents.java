@@ -5,8 +5,10 @@ import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Recent;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -15,21 +17,40 @@ import java.util.function.Consumer;
 public final class BrokerEvents {
     private static final int PERSISTENT = 2;
     private static final byte[] NO_BODY = {};
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int KEPT_BYTES = 2 << 20;
 
     private final Definitions definitions;
     private final NodeClock clock;
     private final Consumer<Message> publisher;
+    private final Recent<Message> recent = new Recent<>(KEPT_BYTES, Message::memoryBytes);
+    private volatile long watchEndNanos;
 
     /** @param publisher gets the messages, and must not block */
     public BrokerEvents(Definitions definitions, NodeClock clock, Consumer<Message> publisher) {
         this.definitions = definitions;
         this.clock = clock;
         this.publisher = publisher;
+        this.watchEndNanos = clock.nanoTime();
     }
 
-    /** Whether anything is bound to the exchange. Ask before you collect the fields of an event. */
+    /** The events of this node. They are collected for 30 seconds after each call, so a reader that dies leaves no work. */
+    public Recent<Message> watch() {
+        watchEndNanos = clock.nanoTime() + WATCH_NANOS;
+        return recent;
+    }
+
+    private boolean areWatched() {
+        return watchEndNanos - clock.nanoTime() > 0;
+    }
+
+    /** Whether anybody watches, or is bound to the exchange. Ask before you collect the fields of an event. */
     public boolean areWanted() {
-        return !definitions.image().bindingsFrom(PredeclaredExchanges.EVENTS).isEmpty();
+        return areWatched()
+                || !definitions
+                        .image()
+                        .bindingsFrom(PredeclaredExchanges.EVENTS)
+                        .isEmpty();
     }
 
     /**
@@ -46,6 +67,10 @@ public final class BrokerEvents {
                 .deliveryMode(PERSISTENT)
                 .timestamp(now / 1000)
                 .toBytes();
-        publisher.accept(new Message(PredeclaredExchanges.EVENTS.value(), kind, properties, NO_BODY, false));
+        Message event = new Message(PredeclaredExchanges.EVENTS.value(), kind, properties, NO_BODY, false);
+        if (areWatched()) {
+            recent.add(event);
+        }
+        publisher.accept(event);
     }
 }

@@ -1,4 +1,4 @@
-package io.leveret.node;
+package io.leveret.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

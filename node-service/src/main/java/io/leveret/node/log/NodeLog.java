@@ -1,0 +1,149 @@
+package io.leveret.node.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.filter.ThresholdFilter;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.ConsoleAppender;
+import io.leveret.node.runtime.Recent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/**
+ * The log of the process, on its standard output or in a file. It is set up in code, because a file of XML would slow each
+ * start down. The last lines also stay in memory, because standard output cannot be read back. Any thread.
+ */
+public final class NodeLog {
+    /** Names of vhosts, users and queues may contain line breaks and other control characters. These become a question mark. */
+    static final String PATTERN =
+            "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %5p " + ProcessHandle.current().pid()
+                    + " --- [%15.15t] %-40.40logger{39} : %replace(%m){'[\\p{Cc}\\p{Zl}\\p{Zp}]+','?'}%n"
+                    + "%replace(%ex){'[\\p{Cc}\\p{Zl}\\p{Zp}&&[^\\n\\t]]|\\n(?!\\t|Caused by: |\\z)','?'}";
+
+    private static final List<String> WARNINGS_ONLY = List.of("org.apache", "org.springframework", "com.hazelcast");
+
+    private static final List<String> ERRORS_ONLY = List.of(
+            // These repeat at length that another node is down, which the node tells in one line.
+            "org.apache.ratis.grpc.server.GrpcLogAppender",
+            "org.apache.ratis.grpc.server.GrpcClientProtocolService",
+            "org.apache.ratis.grpc.server.GrpcServerProtocolService",
+            "com.hazelcast.internal.server.tcp.TcpServerConnection",
+            "com.hazelcast.internal.server.tcp.TcpServerConnectionErrorHandler",
+            // It logs a stack trace when a node asks too early. That node logs the reason, and asks again.
+            "org.apache.ratis.grpc.server.GrpcAdminProtocolService",
+            // It warns at every start that it is switched off.
+            "com.hazelcast.spi.impl.operationexecutor.slowoperationdetector");
+
+    /** About 5,000 lines. */
+    private static final int KEPT_CHARACTERS = 1 << 20;
+
+    private static final Recent<String> LINES = new Recent<>(KEPT_CHARACTERS, String::length);
+
+    private NodeLog() {}
+
+    /**
+     * Replaces all settings of the log.
+     *
+     * @param file empty for standard output
+     * @throws IllegalArgumentException when there is no such level, or the file cannot be written
+     */
+    public static void configure(String level, String file) {
+        LoggerContext context = root().getLoggerContext();
+        context.reset();
+        // Tomcat logs with the classes of the JDK.
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+        if (!setLevel(level)) {
+            throw new IllegalArgumentException(
+                    "LEVERET_LOG_LEVEL: '" + level + "' is none of debug, info, warn, error and off");
+        }
+        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        encoder.setContext(context);
+        encoder.setPattern(PATTERN);
+        encoder.start();
+        root().addAppender(
+                        file.isBlank()
+                                ? console(encoder)
+                                : RotatedFile.open(Path.of(file).toAbsolutePath(), encoder));
+        root().addAppender(memory(encoder));
+    }
+
+    /** Returns false when there is no such level. The talkative libraries never log more than warnings. */
+    public static boolean setLevel(String name) {
+        Level level = Level.toLevel(name, null);
+        if (level == null) {
+            return false;
+        }
+        root().setLevel(level);
+        WARNINGS_ONLY.forEach(each -> logger(each).setLevel(stricter(level, Level.WARN)));
+        ERRORS_ONLY.forEach(each -> logger(each).setLevel(stricter(level, Level.ERROR)));
+        return true;
+    }
+
+    private static Level stricter(Level one, Level other) {
+        return one.isGreaterOrEqual(other) ? one : other;
+    }
+
+    /** The last lines, without their line breaks. */
+    public static Recent<String> lines() {
+        return LINES;
+    }
+
+    /** The path of the file, or {@code <stdout>}. */
+    public static String location() {
+        return root().getAppender(RotatedFile.NAME) instanceof RotatedFile file ? file.getFile() : "<stdout>";
+    }
+
+    /** Goes on in an empty file. Returns false when the log has no file. */
+    public static boolean rotate() throws IOException {
+        if (root().getAppender(RotatedFile.NAME) instanceof RotatedFile file) {
+            file.rotate();
+            return true;
+        }
+        return false;
+    }
+
+    /** Drops all but errors until the result is closed. */
+    public static AutoCloseable errorsOnly() {
+        ThresholdFilter errors = new ThresholdFilter();
+        errors.setLevel("error");
+        errors.start();
+        root().iteratorForAppenders().forEachRemaining(each -> each.addFilter(errors));
+        return () -> root().iteratorForAppenders().forEachRemaining(Appender::clearAllFilters);
+    }
+
+    private static Logger root() {
+        return logger(Logger.ROOT_LOGGER_NAME);
+    }
+
+    private static Logger logger(String name) {
+        return (Logger) LoggerFactory.getLogger(name);
+    }
+
+    private static Appender<ILoggingEvent> console(PatternLayoutEncoder encoder) {
+        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        console.setContext(encoder.getContext());
+        console.setEncoder(encoder);
+        console.start();
+        return console;
+    }
+
+    private static Appender<ILoggingEvent> memory(PatternLayoutEncoder encoder) {
+        Appender<ILoggingEvent> memory = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                encoder.getLayout().doLayout(event).lines().forEach(LINES::add);
+            }
+        };
+        memory.setContext(encoder.getContext());
+        memory.start();
+        return memory;
+    }
+}

@@ -1,0 +1,79 @@
+package io.leveret.node.log;
+
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.core.rolling.RolloverFailure;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
+import ch.qos.logback.core.util.FileSize;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The file of the log. Older lines move to files with the endings {@code .1} to {@code .5}. Any thread. */
+final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
+    static final String NAME = "file";
+
+    private static final long BYTES_MAX = 100L << 20;
+    private static final int OLDER_FILES = 5;
+
+    private RotatedFile() {}
+
+    /** @throws IllegalArgumentException when the file cannot be written */
+    static RotatedFile open(Path path, PatternLayoutEncoder encoder) {
+        RotatedFile file = new RotatedFile();
+        file.setName(NAME);
+        file.setContext(encoder.getContext());
+        file.setEncoder(encoder);
+        file.setFile(path.toString());
+file.setRollingPolicy(new Numbering(path.toString()));
+        SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
+        full.setContext(encoder.getContext());
+        full.setMaxFileSize(new FileSize(BYTES_MAX));
+        full.start();
+        file.setTriggeringPolicy(full);
+        file.start();
+        if (!file.isStarted()) {
+            throw new IllegalArgumentException(
+                    "LEVERET_LOG_FILE: " + path + " cannot be written. Give its folder to the user who runs the node");
+        }
+        return file;
+    }
+
+/** The policies of Logback take the path as a pattern, in which a percent sign would lead to another folder. */
+private static final class Numbering extends RollingPolicyBase {
+private final String path;
+
+Numbering(String path) {
+this.path = path;
+}
+
+@Override
+public String getActiveFileName() {
+return path;
+}
+
+@Override
+public void rollover() {
+for (int number = OLDER_FILES; number > 0; number--) {
+File newer = new File(number == 1 ? path : path + "." + (number - 1));
+if (newer.exists() && !newer.renameTo(new File(path + "." + number))) {
+throw new RolloverFailure(newer + " cannot be renamed");
+}
+}
+}
+}
+
+    /** A file that is missing or empty was moved by a tool such as logrotate, which then owns the older files. */
+    void rotate() throws IOException {
+        File file = new File(getFile());
+        if (file.length() == 0) {
+            openFile(getFile());
+        } else if (file.getParentFile().canWrite()) {
+            rollover();
+        } else {
+            throw new IOException("the node may not rename files in " + file.getParent());
+        }
+    }
+}
