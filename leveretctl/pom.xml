@@ -10,11 +10,16 @@
   <artifactId>leveretctl</artifactId>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <!-- Java would otherwise link each "+" of texts at its first use, which a short command notices. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration><compilerArgument>-XDstringConcat=inline</compilerArgument></configuration>
+      </plugin>
       <plugin>
         <!-- Copies the libraries beside the jar, because a plain class path starts faster than nested jars. -->
         <groupId>org.apache.maven.plugins</groupId>

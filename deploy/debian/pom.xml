@@ -80,6 +80,14 @@
                   <mapper><type>perm</type><prefix>/usr/share/doc/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
+                  <type>file</type><src>${top}/deploy/completion/leveretctl.bash</src>
+                  <dst>/usr/share/bash-completion/completions/leveretctl</dst>
+                </data>
+                <data>
+                  <type>file</type><src>${top}/deploy/completion/_leveretctl</src>
+                  <dst>/usr/share/zsh/vendor-completions/_leveretctl</dst>
+                </data>
+                <data>
                   <type>link</type><linkName>/usr/bin/leveretctl</linkName><linkTarget>/usr/share/leveret/bin/launch</linkTarget>
                 </data>
                 <data>

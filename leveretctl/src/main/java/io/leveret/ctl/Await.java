@@ -15,6 +15,11 @@ final class Await {
         return call.has("timeout") ? Integer.parseInt(call.options().getOrDefault("timeout", "0")) : byDefault;
     }
 
+    /** Lets this time pass. */
+    static void pause(int seconds) {
+        until(seconds, () -> false);
+    }
+
     /** @return whether the condition became true in time */
     static boolean until(int seconds, BooleanSupplier condition) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A command with its arguments and options.
@@ -34,6 +34,15 @@ record Call(
     @Nullable
     String option(String name) {
         return options.get(name);
+    }
+
+    /** The value of an option that takes a number from 1 on. */
+    int positive(String option, int byDefault) {
+        String digits = options.get(option);
+        if (digits != null && !digits.matches("[1-9][0-9]{0,8}")) {
+            throw UsageFailure.badArgument("--" + option + " must be a positive integer");
+        }
+        return digits == null ? byDefault : Integer.parseInt(digits);
     }
 
     String vhost() {
@@ -73,8 +82,13 @@ record Call(
     }
 
     /** Prints the sentence, or the object when the format is JSON. */
-    void tell(String sentence, ObjectNode object) {
-        print(isJson() ? object.toString() : sentence);
+    void tell(String sentence, JsonNode object) {
+        print(isJson() ? ControlClient.JSON.writeValueAsString(object) : sentence);
+    }
+
+    /** Prints JSON on one line. */
+    void print(JsonNode json) {
+        print(ControlClient.JSON.writeValueAsString(json));
     }
 
     /** Prints a line of the result. */

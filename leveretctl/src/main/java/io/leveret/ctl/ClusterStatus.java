@@ -45,9 +45,9 @@ final class ClusterStatus {
         }
         ClusterStatus status = new ClusterStatus(call);
         if (call.isJson()) {
-            call.print(status.json().toString());
+            call.print(status.json().put("state", state));
         } else {
-            status.text();
+            status.text(state);
         }
     }
 
@@ -105,8 +105,9 @@ final class ClusterStatus {
         return node.path("name").asString("");
     }
 
-    private void text() {
+    private void text(String state) {
         call.say("Cluster status of node " + call.node() + " ...");
+        NodeStatus.warnIfPaused(call, state);
         section("Basics", "Cluster name: " + overview.path("cluster_name").asString(""));
         section(
                 "Disk Nodes",

@@ -17,13 +17,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
 /** Sends requests to the control API of one node. The cluster's secret signs every request and is never sent. */
 final class ControlClient {
-    static final ObjectMapper JSON = JsonMapper.builder().build();
+    static final Json JSON = new Json();
     /** The reason that a node answers with when its process runs, but its broker is stopped. */
     private static final String STOPPED = "the broker on this node is stopped";
 
@@ -167,7 +165,7 @@ final class ControlClient {
         HttpURLConnection connection = (HttpURLConnection) URI.create("http://" + host + ":" + address.port() + target)
                 .toURL()
                 .openConnection();
-        connection.setConnectTimeout(CONNECT_MILLIS);
+        connection.setConnectTimeout(timeoutMillis == 0 ? CONNECT_MILLIS : Math.min(timeoutMillis, CONNECT_MILLIS));
         connection.setReadTimeout(timeoutMillis);
         connection.setRequestMethod(method);
         connection.setRequestProperty(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT));

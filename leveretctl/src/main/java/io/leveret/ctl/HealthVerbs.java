@@ -100,7 +100,7 @@ final class HealthVerbs {
         if (call.isJson()) {
             ObjectNode object = result(call);
             object.set("alarms", alarms.isArray() ? alarms : Texts.NODES.arrayNode());
-            call.print(object.toString());
+            call.print(object);
         } else if (alarms.isEmpty()) {
             call.print(noAlarms(call, true));
         } else {
@@ -160,7 +160,7 @@ final class HealthVerbs {
             ObjectNode object = result(call);
             var list = object.putArray("listeners");
             listeners.forEach(each -> list.add(ListenerLines.json(each)));
-            call.print(object.toString());
+            call.print(object);
             return;
         }
         listeners.forEach(each -> call.print(ListenerLines.text("Interface", each)));
@@ -276,7 +276,7 @@ final class HealthVerbs {
             }
         }
         if (call.isJson()) {
-            call.print(object.toString());
+            call.print(object);
         }
     }
 }

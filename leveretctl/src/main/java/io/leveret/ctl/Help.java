@@ -6,7 +6,7 @@ import java.util.List;
 final class Help {
     private static final String BOLD = "\u001b[1m";
     private static final String PLAIN = "\u001b[0m";
-    private static final int NAME_WIDTH = 30;
+    private static final int NAME_WIDTH = 29;
 
     private Help() {}
 
@@ -27,7 +27,7 @@ final class Help {
                 group = verb.group();
                 text.append('\n').append(BOLD).append(group).append(PLAIN).append(":\n\n");
             }
-            text.append(String.format("   %-" + NAME_WIDTH + "s%s%n", verb.name(), verb.summary()));
+            text.append(String.format("   %-" + NAME_WIDTH + "s %s%n", verb.name(), verb.summary()));
         }
         return text.toString();
     }

@@ -3,11 +3,9 @@ package io.leveret.ctl;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -47,6 +45,12 @@ public final class LeveretCtl {
 
     /** Runs one command. @return the exit status */
     int run(String[] arguments) {
+        if (arguments.length > 0 && arguments[0].equals(Completion.OPTION)) {
+            new Completion(List.of(arguments).subList(1, arguments.length), parts -> call("autocomplete", parts))
+                    .candidates()
+                    .forEach(out::println);
+            return 0;
+        }
         String name = CommandLineParser.verb(arguments);
         Verb verb = Verbs.find(name);
         if (verb == null) {
@@ -58,7 +62,7 @@ public final class LeveretCtl {
                 out.print(Help.of(verb, program));
                 return 0;
             }
-            verb.action().run(call(verb, parts));
+            verb.action().run(call(name, parts));
             return 0;
         } catch (UsageFailure e) {
             err.println(String.valueOf(e.getMessage()).replace("%s", program));
@@ -74,14 +78,14 @@ public final class LeveretCtl {
         }
     }
 
-    private Call call(Verb verb, CommandLineParser.Parts parts) {
+    private Call call(String verb, CommandLineParser.Parts parts) {
         String formatter = parts.options().getOrDefault("formatter", "table");
         if (!Listing.FORMATTERS.contains(formatter)) {
             throw new UsageFailure(
                     "Error (argument validation): Invalid options for this command:\n--formatter : " + formatter);
         }
         // An import takes as long as its file needs.
-        int usual = verb.name().equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
+        int usual = verb.equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
         String seconds = parts.options().getOrDefault("timeout", Integer.toString(usual));
         String here =
                 environment.getOrDefault("LEVERET_NODE", environment.getOrDefault("LEVERET_NODE_NAME", "rabbit1"));
@@ -91,11 +95,11 @@ public final class LeveretCtl {
         if (timeout == 0) {
             throw new CtlFailure(
                     CtlFailure.TIMED_OUT,
-                    "Error: operation " + verb.name() + " on node " + address.node()
-                            + " timed out. Timeout value used: 0");
+                    "Error: operation " + verb + " on node " + address.node() + " timed out. Timeout value used: 0");
         }
         // A negative timeout means no limit.
-        ControlClient client = new ControlClient(address, this::secret, Math.max(timeout, 0) * 1000);
+        ControlClient client =
+                new ControlClient(address, new ClusterSecret(environment)::read, Math.max(timeout, 0) * 1000);
         return new Call(program, parts.words(), parts.options(), client, out, environment);
     }
 
@@ -110,23 +114,5 @@ public final class LeveretCtl {
         }
         err.print(Help.overview(program, Verbs.ALL));
         return CtlFailure.USAGE;
-    }
-
-    /** The secret comes from the same variables as for the nodes. */
-    private String secret() {
-        String file = environment.getOrDefault("LEVERET_SECRET_FILE", "");
-        String secret = environment.getOrDefault("LEVERET_SECRET", "");
-        if (file.isBlank() && !secret.isBlank()) {
-            return secret.strip();
-        }
-        Path path = Path.of(file.isBlank() ? ".leveret/secret" : file.strip());
-        try {
-            return Files.readString(path, StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw new CtlFailure(
-                    CtlFailure.UNAVAILABLE,
-                    "Error: the cluster's secret cannot be read from " + path
-                            + ". Set LEVERET_SECRET_FILE, LEVERET_SECRET or RABBITMQ_ERLANG_COOKIE.");
-        }
     }
 }

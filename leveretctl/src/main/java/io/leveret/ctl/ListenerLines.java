@@ -12,8 +12,8 @@ final class ListenerLines {
      * lower case.
      */
     static String text(String first, JsonNode listener) {
-        return first + ": " + shown(listener) + ", port: " + listener.path("port") + ", protocol: " + protocol(listener)
-                + ", purpose: " + purpose(listener);
+        return first + ": " + shown(listener) + ", port: " + Texts.plain(listener.path("port")) + ", protocol: "
+                + protocol(listener) + ", purpose: " + purpose(listener);
     }
 
     static ObjectNode json(JsonNode listener) {

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that try the ports of a node, and show what it has for TLS. */
+/** Commands that try, close and open the ports of a node, and show what it has for TLS. */
 final class ListenerVerbs {
     private static final String GROUP = "Monitoring, observability and health checks";
     private static final int CONNECT_MILLIS = 5_000;
@@ -64,6 +64,27 @@ final class ListenerVerbs {
                         call -> parameters(call, "TLS versions", ListenerVerbs::versions)));
     }
 
+    static List<Verb> operations() {
+        String group = "Operations";
+        return List.of(
+                Verb.plain(
+                        "suspend_listeners",
+                        group,
+                        "Closes the ports for AMQP. Connections stay",
+                        call -> change(call, "suspend", "no longer accept client connections!")),
+                Verb.plain(
+                        "resume_listeners",
+                        group,
+                        "Opens the ports for AMQP again",
+                        call -> change(call, "resume", "now accept client connections")));
+    }
+
+    private static void change(Call call, String action, String effect) {
+        ControlClient.accepted(call.client().ask("POST", "/node/listeners/" + action, null));
+        call.say(
+                "Will " + action + " client connection listeners on node " + call.node() + ". The node will " + effect);
+    }
+
     private static void connect(Call call) {
         List<JsonNode> listeners = call.client().get("/node/listeners").values().stream()
                 .sorted(Comparator.comparingInt(each -> each.path("port").asInt(0)))
@@ -85,7 +106,7 @@ final class ListenerVerbs {
         var list = json.putArray("listeners");
         listeners.forEach(each -> list.add(ListenerLines.json(each)));
         String ports =
-                listeners.stream().map(each -> each.path("port").toString()).collect(Collectors.joining(", "));
+                listeners.stream().map(each -> Texts.plain(each.path("port"))).collect(Collectors.joining(", "));
         call.tell("Successfully connected to ports " + ports + " on node " + call.node() + ".", json);
     }
 
@@ -113,7 +134,8 @@ final class ListenerVerbs {
     }
 
     private static String line(JsonNode certificate) {
-        return "Interface: " + certificate.path("interface").asString("") + ", port: " + certificate.path("port")
+        return "Interface: " + certificate.path("interface").asString("") + ", port: "
+                + Texts.plain(certificate.path("port"))
                 + ", file: " + certificate.path("certfile").asString("") + ", expires on: "
                 + certificate.path("certfile_expires_on").asString("");
     }
@@ -124,7 +146,7 @@ final class ListenerVerbs {
         if (call.isJson()) {
             var json = Texts.NODES.arrayNode();
             all.forEach(json::add);
-            call.print(json.toString());
+            call.print(json);
             return;
         }
         call.print(
@@ -177,7 +199,7 @@ final class ListenerVerbs {
         call.say("Listing all " + what + " supported by the runtime...");
         if (call.isJson()) {
             String key = what.substring(what.indexOf(' ') + 1);
-            call.print(Texts.NODES.objectNode().set(key, Texts.of(names)).toString());
+            call.print(Texts.NODES.objectNode().set(key, Texts.of(names)));
             return;
         }
         names.forEach(call::print);

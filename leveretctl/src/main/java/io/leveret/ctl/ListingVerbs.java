@@ -1,5 +1,6 @@
 package io.leveret.ctl;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +205,19 @@ final class ListingVerbs {
 
     static List<Verb> all() {
         return VERBS;
+    }
+
+    /** The columns that a command can list. */
+    static Collection<String> columnsOf(String verb) {
+        return switch (verb) {
+            case "list_queues", "list_unresponsive_queues" -> QUEUE_COLUMNS;
+            case "list_exchanges" -> EXCHANGE_COLUMNS;
+            case "list_bindings" -> BINDING_COLUMNS;
+            case "list_connections" -> CONNECTION_COLUMNS;
+            case "list_channels" -> CHANNEL_COLUMNS;
+            case "list_consumers" -> CONSUMER_COLUMNS;
+            default -> List.of();
+        };
     }
 
     private static void rows(

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** The command that lists authentication attempts. */
+/** Commands for the counts of authentication attempts. */
 final class LoginVerbs {
+    private static final String GROUP = "Monitoring, observability and health checks";
     private static final List<String> COUNTS =
             List.of("protocol", "auth_attempts", "auth_attempts_failed", "auth_attempts_succeeded");
     private static final List<String> COUNTS_BY_SOURCE = List.of(
@@ -20,15 +21,31 @@ final class LoginVerbs {
     private LoginVerbs() {}
 
     static List<Verb> all() {
-        return List.of(new Verb(
-                "list_node_auth_attempt_stats",
-                "Monitoring, observability and health checks",
-                "Lists authentication attempts on the target node",
-                "[--by-source]",
-                List.of("--by-source"),
-                0,
-                0,
-                LoginVerbs::list));
+        return List.of(
+                new Verb(
+                        "list_node_auth_attempt_stats",
+                        GROUP,
+                        "Lists authentication attempts on the target node",
+                        "[--by-source]",
+                        List.of("--by-source"),
+                        0,
+                        0,
+                        LoginVerbs::list),
+                Verb.plain(
+                        "enable_auth_attempt_source_tracking",
+                        GROUP,
+                        "Counts attempts by user and address, as after a start",
+                        call -> track(call, "PUT", "Enabling")),
+                Verb.plain(
+                        "disable_auth_attempt_source_tracking",
+                        GROUP,
+                        "Counts further attempts by protocol only",
+                        call -> track(call, "DELETE", "Disabling")));
+    }
+
+    private static void track(Call call, String method, String doing) {
+        ControlClient.accepted(call.client().ask(method, "/node/login-sources", null));
+        call.say(doing + " authentication attempt source tracking ...");
     }
 
     private static void list(Call call) {

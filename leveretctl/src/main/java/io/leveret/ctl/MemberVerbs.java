@@ -32,6 +32,15 @@ final class MemberVerbs {
                         2,
                         Integer.MAX_VALUE,
                         MemberVerbs::rename),
+                new Verb(
+                        "update_cluster_nodes",
+                        GROUP,
+                        "Lets a stopped node learn the present members from another one",
+                        "<seed_node>",
+                        List.of(),
+                        1,
+                        1,
+                        MemberVerbs::update),
                 Verb.plain(
                         "reset",
                         GROUP,
@@ -79,6 +88,13 @@ final class MemberVerbs {
                 .has("already_member")) {
             call.print("The node is already a member of this cluster");
         }
+    }
+
+    private static void update(Call call) {
+        requireStopped(call);
+        NodeAddress seed = call.addressOf(call.argument(0));
+        call.say("Will seed " + call.node() + " from " + seed.node() + " on next start");
+        change(call, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
     }
 
     private static void rename(Call call) {

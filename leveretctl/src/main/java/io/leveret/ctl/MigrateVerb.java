@@ -130,9 +130,9 @@ final class MigrateVerb {
 
     /** Prints what needs attention, and a summary. */
     private static MigrationReport report(Call call, Answer answer) {
-        MigrationReport report = ControlClient.JSON.convertValue(answer.body(), MigrationReport.class);
+        MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
         if (call.isJson()) {
-            call.print(answer.body().toString());
+            call.print(answer.body());
             return report;
         }
         Listing listing = new Listing(call, List.of("kind", "vhost", "name", "result", "note"));
@@ -181,10 +181,10 @@ final class MigrateVerb {
     private static void status(Call call) {
         JsonNode body = accepted(call.client().ask("GET", PATH, null)).body();
         if (call.isJson()) {
-            call.print(body.toString());
+            call.print(body);
             return;
         }
-        MigrationView view = ControlClient.JSON.convertValue(body, MigrationView.class);
+        MigrationView view = ControlClient.JSON.treeToValue(body, MigrationView.class);
         call.say(
                 view.direction().equals(MigrationView.BACK)
                         ? "Messages go back to " + view.source()
@@ -235,7 +235,7 @@ final class MigrateVerb {
     private static void finish(Call call) {
         String query = call.has(FORCE) ? "?force=true" : "";
         Answer answer = accepted(call.client().ask("DELETE", PATH + query, null));
-        MigrationReport report = ControlClient.JSON.convertValue(answer.body(), MigrationReport.class);
+        MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
         for (MigrationFinding each : report.findings()) {
             if (each.result().equals(MigrationFinding.IMPOSSIBLE)) {
                 call.print("Error: " + each.name() + " in vhost " + Objects.requireNonNullElse(each.vhost(), "") + ": "

@@ -15,16 +15,31 @@ final class NodeStatus {
         JsonNode node = client.get(ControlClient.path("nodes", call.node()));
         JsonNode overview = client.get("/overview");
         JsonNode nodes = client.get("/nodes");
+        String state = client.state();
         if (call.isJson()) {
-            ObjectNode json = json(call, node, overview);
+            ObjectNode json = json(call, node, overview).put("state", state);
             json.set("alarms", AlarmLines.json(nodes));
-            call.print(json.toString());
+            call.print(json);
             return;
         }
         call.say("Status of node " + call.node() + " ...");
+        warnIfPaused(call, state);
         runtime(call, node, overview);
         storage(call, node, nodes);
         totals(call, overview, client.get("/vhosts?disable_stats=true").size());
+    }
+
+    /** Comes first, because the other lines of a paused node look as usual. */
+    static void warnIfPaused(Call call, String state) {
+        if (state.equals("paused")) {
+            call.print(heading("Paused"));
+            call.print(
+                    "Node " + call.node()
+                            + " is paused and serves no clients: it has no majority of the cluster, or its disk does not answer.");
+            call.print(
+                    "It goes on by itself when that ends. Start the other nodes, or mend the network. If they are lost for good, use force_boot.");
+            call.print("What it says of the cluster may be out of date.\n");
+        }
     }
 
     private static void runtime(Call call, JsonNode node, JsonNode overview) {
@@ -44,6 +59,8 @@ final class NodeStatus {
     private static void storage(Call call, JsonNode node, JsonNode nodes) {
         call.print("\n" + heading("Data directory"));
         call.print("Node data directory: " + node.path("db_dir").asString(""));
+        call.print("\n" + heading("Log file(s)"));
+        node.path("log_files").forEach(each -> call.print(" * " + each.asString("")));
         call.print("\n" + heading("Alarms"));
         call.print(AlarmLines.text(nodes));
         call.print("\n" + heading("Memory"));
@@ -52,8 +69,9 @@ final class NodeStatus {
                 "Calculation strategy: " + node.path("mem_calculation_strategy").asString("rss"));
         call.print("Memory high watermark setting: computed to: " + gigabytes(node.path("mem_limit")) + " gb");
         call.print("\n" + heading("File Descriptors"));
-        call.print("Total: " + node.path("fd_used") + ", limit: " + node.path("fd_total"));
-        call.print("Sockets: " + node.path("sockets_used") + ", limit: " + node.path("sockets_total"));
+        call.print("Total: " + Texts.plain(node.path("fd_used")) + ", limit: " + Texts.plain(node.path("fd_total")));
+        call.print("Sockets: " + Texts.plain(node.path("sockets_used")) + ", limit: "
+                + Texts.plain(node.path("sockets_total")));
         call.print("\n" + heading("Free Disk Space"));
         call.print("Low free disk space watermark: " + gigabytes(node.path("disk_free_limit")) + " gb");
         call.print("Free disk space: " + gigabytes(node.path("disk_free")) + " gb");
@@ -61,8 +79,9 @@ final class NodeStatus {
 
     private static void totals(Call call, JsonNode overview, int vhosts) {
         call.print("\n" + heading("Totals"));
-        call.print("Connection count: " + overview.path("object_totals").path("connections"));
-        call.print("Queue count: " + overview.path("object_totals").path("queues"));
+        call.print("Connection count: "
+                + Texts.plain(overview.path("object_totals").path("connections")));
+        call.print("Queue count: " + Texts.plain(overview.path("object_totals").path("queues")));
         call.print("Virtual host count: " + vhosts);
         call.print("\n" + heading("Listeners"));
         for (JsonNode listener : overview.path("listeners")) {

@@ -20,7 +20,7 @@ final class Pids {
     static String ofConnection(JsonNode connection) {
         return pid(
                 connection.path("node").asString(""),
-                connection.path("name").asString("") + connection.path("connected_at"));
+                connection.path("name").asString("") + Texts.plain(connection.path("connected_at")));
     }
 
     static String ofChannel(String node, String channelName) {

@@ -59,7 +59,7 @@ final class PluginVerbs {
                 plugin.set("running_version", version);
                 plugin.set("version", version);
             }
-            call.print(json.put("status", "running").toString());
+            call.print(json.put("status", "running"));
             return;
         }
         if (call.has("minimal")) {
@@ -125,7 +125,7 @@ final class PluginVerbs {
             json.set("set", Texts.of(PARTS));
             json.putArray("started");
             json.putArray("stopped");
-            call.print(json.toString());
+            call.print(json);
             return;
         }
         call.say("The following plugins have been configured:");

@@ -1,5 +1,6 @@
 package io.leveret.ctl;
 
+import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,10 +75,7 @@ final class ProcessVerbs {
     /** The process of the node, by a pid file or by what the node says. */
     private static ProcessHandle running(Call call) {
         String pid = call.arguments().isEmpty()
-                ? call.client()
-                        .get(ControlClient.path("nodes", call.node()))
-                        .path("os_pid")
-                        .asString("")
+                ? toldPid(call)
                 : pidIn(Path.of(call.argument(0)))
                         .orElseThrow(() -> CtlFailure.error(
                                 CtlFailure.UNAVAILABLE, "there is no process id in " + call.argument(0)));
@@ -87,6 +85,23 @@ final class ProcessVerbs {
                         CtlFailure.UNAVAILABLE,
                         "node " + call.node() + " has the process id " + pid + ", and no process of this machine is a"
                                 + " node with that id. Run the command where the node runs."));
+    }
+
+    private static String toldPid(Call call) {
+        ControlClient.Answer answer = call.client().ask("GET", "/node/runtime", null);
+        if (answer.isMissing()) { // a node of release 0.2.0, which tells only while its broker runs
+            return call.client()
+                    .get(ControlClient.path("nodes", call.node()))
+                    .path("os_pid")
+                    .asString("");
+        }
+        String host = ControlClient.accepted(answer).body().path("host").asString("");
+        // In containers all nodes have the same process id, so this would stop the wrong one.
+        if (!host.equals(RabbitMqSettings.hostName())) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
+        }
+        return answer.body().path("pid").asString("");
     }
 
     private static Optional<ProcessHandle> process(String pid) {

@@ -116,7 +116,7 @@ final class QueueVerbs {
                     CtlFailure.UNAVAILABLE, "No message came. Run this while a client publishes to the queue");
         }
         if (call.isJson()) {
-            call.print(steps.toString());
+            call.print(steps);
             return;
         }
         for (JsonNode each : steps) {

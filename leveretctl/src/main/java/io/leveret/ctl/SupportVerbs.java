@@ -12,7 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reports for support, and commands that scripts call although a Leveret node has nothing to do for them. */
 final class SupportVerbs {
     private static final String GROUP = "Configuration and Environment";
-    private static final List<String> ONCE = List.of("status", "cluster_status", "list_connections", "list_channels");
+    private static final List<String> ONCE =
+            List.of("status", "cluster_status", "environment", "list_connections", "list_channels");
     private static final List<String> PER_VHOST = List.of(
             "list_queues",
             "list_exchanges",
@@ -50,11 +51,6 @@ final class SupportVerbs {
                         0,
                         SupportVerbs::runtime),
                 Verb.plain("discover_peers", GROUP, "Lists the nodes of the cluster", SupportVerbs::peers),
-                Verb.plain(
-                        "log_location",
-                        GROUP,
-                        "Shows where the log of a node is",
-                        call -> answer(call, "Log file location(s) on node " + call.node() + " ...", "<stdout>")),
                 new Verb(
                         "resolve_hostname",
                         GROUP,
@@ -74,11 +70,6 @@ final class SupportVerbs {
                         GROUP,
                         "Does nothing: Java collects garbage by itself",
                         call -> answer(call, "Java collects garbage on node " + call.node() + " by itself", "")),
-                Verb.plain(
-                        "enable_auth_attempt_source_tracking",
-                        GROUP,
-                        "Does nothing: attempts to log in are always counted by source",
-                        call -> answer(call, "Enabling authentication attempt source tracking ...", "")),
                 Verb.plain(
                         "reset_node_auth_attempt_metrics",
                         GROUP,
@@ -117,11 +108,7 @@ final class SupportVerbs {
         call.client().get("/node");
         call.say(sentence);
         if (call.isJson()) {
-            call.print(Texts.NODES
-                    .objectNode()
-                    .put("result", "ok")
-                    .put("value", value)
-                    .toString());
+            call.print(Texts.NODES.objectNode().put("result", "ok").put("value", value));
         } else if (!value.isEmpty()) {
             call.print(value);
         }
@@ -150,15 +137,23 @@ final class SupportVerbs {
         JsonNode node = call.client().get(ControlClient.path("nodes", call.node()));
         ObjectNode known = Texts.NODES.objectNode();
         LIMITS.stream().filter(node::has).forEach(name -> known.set(name, node.path(name)));
-        call.say("Application environment of node " + call.node() + " ...");
-        if (call.isJson()) {
-            call.print(Texts.NODES.objectNode().set("rabbit", known).toString());
-            return;
+        ObjectNode applications = Texts.NODES.objectNode().set("rabbit", known);
+        ControlClient.Answer settings = call.client().ask("GET", "/node/settings", null);
+        if (!settings.isMissing()) { // a node of release 0.2.0 does not tell
+            applications.set("leveret", ControlClient.accepted(settings).body());
         }
-        String lines = known.properties().stream()
-                .map(entry -> "     {" + entry.getKey() + "," + entry.getValue() + "}")
+        call.say("Application environment of node " + call.node() + " ...");
+        call.tell(
+                applications.properties().stream()
+                        .map(each -> "{" + each.getKey() + ",\n    [\n" + terms(each.getValue()) + "]}")
+                        .collect(Collectors.joining(",\n ", "[", "]")),
+                applications);
+    }
+
+    private static String terms(JsonNode settings) {
+        return settings.properties().stream()
+                .map(each -> "     {" + each.getKey().replaceFirst("^[A-Z].*", "'$0'") + "," + each.getValue() + "}")
                 .collect(Collectors.joining(",\n"));
-        call.print("[{rabbit,\n    [\n" + lines + "]}]");
     }
 
     private static void runtime(Call call) {

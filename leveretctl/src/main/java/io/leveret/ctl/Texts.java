@@ -43,7 +43,7 @@ final class Texts {
         if (value.isArray()) {
             return value.values().stream().map(Texts::plain).collect(Collectors.joining(", ", "[", "]"));
         }
-        return value.isObject() ? pairs(value) : value.toString();
+        return value.isObject() ? pairs(value) : ControlClient.JSON.writeValueAsString(value);
     }
 
     private static String pairs(JsonNode object) {
@@ -53,7 +53,7 @@ final class Texts {
     }
 
     private static String pairValue(JsonNode value) {
-        return value.isObject() ? pairs(value) : value.toString();
+        return value.isObject() ? pairs(value) : ControlClient.JSON.writeValueAsString(value);
     }
 
     /** For JSON: a missing value is an empty text, and an object of arguments is {@code [["k","longstr","v"]]}. */
@@ -61,7 +61,7 @@ final class Texts {
         if (value == null || value.isNull() || value.isMissingNode()) {
             return "\"\"";
         }
-        return value.isObject() ? typed(value).toString() : value.toString();
+        return ControlClient.JSON.writeValueAsString(value.isObject() ? typed(value) : value);
     }
 
     private static JsonNode typed(JsonNode object) {
@@ -95,7 +95,7 @@ final class Texts {
     /** JSON with sorted keys, as in the definitions of policies. */
     static String sortedJson(JsonNode value) {
         if (!value.isObject()) {
-            return value.toString();
+            return ControlClient.JSON.writeValueAsString(value);
         }
         List<String> members = new ArrayList<>();
         value.properties().stream()

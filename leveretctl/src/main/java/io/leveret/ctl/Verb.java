@@ -1,6 +1,8 @@
 package io.leveret.ctl;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The definition of a command.
@@ -35,6 +37,22 @@ record Verb(
     /** A command without arguments and options of its own. */
     static Verb plain(String name, String group, String summary, Action action) {
         return new Verb(name, group, summary, "", List.of(), 0, 0, action);
+    }
+
+    /** A command without arguments, whose options take values. They are named as in {@code --number|-N}. */
+    static Verb withOptions(String name, String group, String summary, Action action, String... options) {
+        String usage = Stream.of(options)
+                .map(each -> "[" + each + " <" + each.substring(2).split("\\|")[0] + ">]")
+                .collect(Collectors.joining(" "));
+        return new Verb(
+                name,
+                group,
+                summary,
+                usage,
+                Stream.of(options).map(each -> each + "=").toList(),
+                0,
+                0,
+                action);
     }
 
     String usageLine(String program) {

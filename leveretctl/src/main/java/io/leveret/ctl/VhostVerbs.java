@@ -126,7 +126,7 @@ final class VhostVerbs {
     }
 
     private static void trace(Call call, boolean isOn) {
-        call.say((isOn ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\"");
+        call.say((isOn ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\" ...");
         String path = ControlClient.path("vhosts", call.vhost());
         if (call.client().ask("GET", path, null).isMissing()) {
             throw CtlFailure.noVhost(call.vhost());

@@ -58,7 +58,7 @@ class ToolVerbsTest extends CtlTest {
     void whatCannotBeDoneIsRefusedWithAReason() {
         assertThat(run("eval", "--option", "1+1."))
                 .isEqualTo(new Run(69, "", "Error:\nLeveret runs on Java, not on Erlang\n"));
-        assertThat(run("suspend_listeners").err()).contains("'drain'");
+        assertThat(run("shrink", NODE).err()).contains("'drain'");
     }
 
     @Test

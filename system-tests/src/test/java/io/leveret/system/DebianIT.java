@@ -81,6 +81,12 @@ class DebianIT {
                 rabbitmqctl wait --pid $!""");
 
         assertThat(shell("rabbitmqctl status")).contains("rabbit@" + MACHINE);
+        assertThat(shell("JAVA_TOOL_OPTIONS=-verbose:class rabbitmqctl ping | grep 'LeveretCtl source'"))
+                .contains("shared objects file");
+        assertThat(shell("runuser -u nobody -- rabbitmqctl --auto-complete cluster_s"))
+                .isEqualTo("cluster_status");
+        shell(
+                "test -s /usr/share/bash-completion/completions/rabbitmqctl -a -s /usr/share/zsh/vendor-completions/_leveretctl");
         assertThat(shell("ps -o user= -C java")).isEqualTo("leveret");
         assertThat(shell("runuser -u nobody rabbitmqctl status 2>&1 || true")).contains("Run the command with sudo");
     }

@@ -1,0 +1,2 @@
+@rem Without "call", which would double the caret of a pattern.
+@"%~dp0leveretctl.bat" %*

@@ -1,0 +1,118 @@
+package io.leveret.ctl;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes a command line for the scripts in {@code deploy/completion}. The usage line of a command says what each of its
+ * arguments is, so a new command needs nothing here. Names come from the node, if it answers soon.
+ */
+final class Completion {
+    static final String OPTION = "--auto-complete";
+
+    private static final String TIMEOUT_SECONDS = "2";
+    private static final Pattern PLACEHOLDER = Pattern.compile("<([^>]+)>");
+
+    private final Function<CommandLineParser.Parts, Call> calls;
+    private final String begun;
+    private final List<String> words = new ArrayList<>();
+    private final Map<String, String> options = new HashMap<>();
+    private @Nullable Verb verb;
+    /** The long name of the option whose value comes next. */
+    private @Nullable String open;
+
+    /** @param typed the words up to the cursor; the last one is to be completed, and may be empty */
+    Completion(List<String> typed, Function<CommandLineParser.Parts, Call> calls) {
+        this.calls = calls;
+        this.begun = typed.isEmpty() ? "" : typed.get(typed.size() - 1);
+        typed.subList(0, Math.max(0, typed.size() - 1)).forEach(this::read);
+    }
+
+    private void read(String word) {
+        if (open != null) {
+            options.put(open, word);
+            open = null;
+        } else if (word.startsWith("-")) {
+            String[] parts = word.split("=", 2);
+            CommandLineParser.Option option = known().get(parts[0]);
+            open = option != null && option.hasValue() ? option.name() : null;
+            if (open != null && parts.length == 2) {
+                read(parts[1]);
+            }
+        } else {
+            words.add(word);
+            verb = Verbs.find(words.get(0));
+        }
+    }
+
+    private Map<String, CommandLineParser.Option> known() {
+        return CommandLineParser.options(verb == null ? List.of() : verb.options());
+    }
+
+    /** Sorted. A name with control characters is left out, because the shell would show it. */
+    List<String> candidates() {
+        Collection<String> all = open == null && begun.startsWith("-")
+                ? known().keySet().stream()
+                        .filter(each -> each.startsWith("--"))
+                        .toList()
+                : values(open == null ? nextArgument() : open);
+        return all.stream()
+                .filter(each -> !each.isEmpty() && each.startsWith(begun))
+                .filter(each -> each.chars().noneMatch(Character::isISOControl))
+                .sorted()
+                .toList();
+    }
+
+    /** What the usage line calls the argument at the cursor; empty if there is none. */
+    private String nextArgument() {
+        if (words.isEmpty()) {
+            return "command";
+        }
+        if (verb == null || words.size() > verb.argumentsMax()) {
+            return "";
+        }
+        List<String> names = PLACEHOLDER
+                .matcher(verb.usage().replaceAll("\\[-[^]]*]", ""))
+                .results()
+                .map(each -> each.group(1))
+                .toList();
+        return names.isEmpty() ? "" : names.get(Math.min(words.size(), names.size()) - 1);
+    }
+
+    private Collection<String> values(String kind) {
+        String vhost = options.getOrDefault("vhost", "/");
+        return switch (kind) {
+            case "command" -> Verbs.ALL.stream().map(Verb::name).toList();
+            case "column" -> ListingVerbs.columnsOf(words.get(0));
+            case "formatter" -> Listing.FORMATTERS;
+            case "log_level" -> LogVerbs.LEVELS;
+            case "apply-to" -> List.of("all", "exchanges", "queues");
+            case "node", "seed_node", "existing_cluster_member_node" -> names("nodes");
+            case "vhost" -> names("vhosts");
+            case "user", "username" -> names("users");
+            case "queue" -> names("queues", vhost);
+            case "exchange" -> names("exchanges", vhost);
+            case "name" -> words.get(0).matches("(set|clear)_policy") ? names("policies", vhost) : List.of();
+            default -> List.of();
+        };
+    }
+
+    private List<String> names(String... path) {
+        options.put("timeout", TIMEOUT_SECONDS);
+        try {
+            ControlClient client =
+                    calls.apply(new CommandLineParser.Parts(List.of(), options)).client();
+            return client.get(ControlClient.path(path) + "?disable_stats=true").values().stream()
+                    .map(each -> each.path("name").asString(""))
+                    .toList();
+        } catch (CtlFailure | UsageFailure | NodeUnreachable e) {
+            return List.of(); // the command itself will say what is wrong
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.leveret.ctl;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs common commands against a stand-in for a node, on a free port of the loopback address. {@code bin/leveretctl}
+ * archives the classes that this loads.
+ */
+public final class Training {
+    private static final byte[] ANSWER = """
+            [{"name": "a", "running": true, "messages": 1, "rate": 0.5, "tags": [], "definition": {"a": null}}]""".getBytes(StandardCharsets.UTF_8);
+
+    private static final List<String> COMMANDS = List.of(
+            "ping",
+            "status",
+            "cluster_status",
+            "check_running",
+            "check_local_alarms",
+            "list_queues",
+            "list_users",
+            "list_vhosts",
+            "list_policies --formatter json",
+            "add_user a b",
+            "set_permissions a b c d",
+            "set_policy a b {'c':1}",
+            "log_tail",
+            "help",
+            Completion.OPTION + " -p / purge_queue a");
+
+    private Training() {}
+
+    /** Takes no arguments. */
+    public static void main(String[] arguments) throws IOException {
+        HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        node.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, 0);
+            exchange.getResponseBody().write(ANSWER);
+            exchange.close();
+        });
+        node.start();
+        try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)) {
+            Map<String, String> settings = Map.of(
+                    "RABBITMQ_ERLANG_COOKIE",
+                    "training",
+                    "LEVERET_CONTROL",
+                    "127.0.0.1:" + node.getAddress().getPort());
+            LeveretCtl program = new LeveretCtl(settings, nowhere, nowhere);
+            // Commands with records need the mapper.
+            ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(ANSWER), List.class);
+            COMMANDS.forEach(each -> program.run(each.split(" ")));
+        } finally {
+            node.stop(0);
+        }
+    }
+}
