@@ -78,6 +78,8 @@
             <exclude>**/GalleryIT.java</exclude>
             <!-- The profile "upgrade" runs it. -->
             <exclude>**/UpgradeIT.java</exclude>
+            <!-- The profile "scripts" runs it. -->
+            <exclude>**/ScriptsIT.java</exclude>
           </excludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
