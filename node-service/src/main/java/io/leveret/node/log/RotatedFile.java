@@ -2,9 +2,9 @@ package io.leveret.node.log;
 
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.RollingPolicyBase;
 import ch.qos.logback.core.rolling.RolloverFailure;
-import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import java.io.File;
@@ -27,7 +27,7 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         file.setContext(encoder.getContext());
         file.setEncoder(encoder);
         file.setFile(path.toString());
-file.setRollingPolicy(new Numbering(path.toString()));
+        file.setRollingPolicy(new Numbering(path.toString()));
         SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
         full.setContext(encoder.getContext());
         full.setMaxFileSize(new FileSize(BYTES_MAX));
@@ -41,29 +41,29 @@ file.setRollingPolicy(new Numbering(path.toString()));
         return file;
     }
 
-/** The policies of Logback take the path as a pattern, in which a percent sign would lead to another folder. */
-private static final class Numbering extends RollingPolicyBase {
-private final String path;
+    /** The policies of Logback take the path as a pattern, in which a percent sign would lead to another folder. */
+    private static final class Numbering extends RollingPolicyBase {
+        private final String path;
 
-Numbering(String path) {
-this.path = path;
-}
+        Numbering(String path) {
+            this.path = path;
+        }
 
-@Override
-public String getActiveFileName() {
-return path;
-}
+        @Override
+        public String getActiveFileName() {
+            return path;
+        }
 
-@Override
-public void rollover() {
-for (int number = OLDER_FILES; number > 0; number--) {
-File newer = new File(number == 1 ? path : path + "." + (number - 1));
-if (newer.exists() && !newer.renameTo(new File(path + "." + number))) {
-throw new RolloverFailure(newer + " cannot be renamed");
-}
-}
-}
-}
+        @Override
+        public void rollover() {
+            for (int number = OLDER_FILES; number > 0; number--) {
+                File newer = new File(number == 1 ? path : path + "." + (number - 1));
+                if (newer.exists() && !newer.renameTo(new File(path + "." + number))) {
+                    throw new RolloverFailure(newer + " cannot be renamed");
+                }
+            }
+        }
+    }
 
     /** A file that is missing or empty was moved by a tool such as logrotate, which then owns the older files. */
     void rotate() throws IOException {
