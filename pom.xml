@@ -40,6 +40,7 @@
     <hazelcast.version>5.7.0</hazelcast.version>
     <!-- RatisInternals reaches private parts of this version. -->
     <ratis.version>3.2.2</ratis.version>
+    <picocli.version>4.7.7</picocli.version>
     <!-- Persistent maps: a change to a definition copies a path, not the map. -->
     <pcollections.version>4.0.2</pcollections.version>
     <!-- Lock-free queues between event loops; the same code Netty shades. -->
@@ -75,6 +76,7 @@
       <dependency><groupId>com.hazelcast</groupId><artifactId>hazelcast</artifactId><version>${hazelcast.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
+      <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>

@@ -1,13 +1,17 @@
 package io.leveret.ctl;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParseResult;
 
 /**
  * Parses a command line into the command, its options and its arguments. Options may be anywhere before {@code --}, as
@@ -30,16 +34,13 @@ final class CommandLineParser {
             "--printer=",
             "--erlang-cookie=");
 
-    private final Map<String, Option> known;
-    private final boolean isLenient;
-    private final Deque<String> rest;
-    private final Parts parts = new Parts(new ArrayList<>(), new LinkedHashMap<>());
-
-    private CommandLineParser(List<String> own, String[] arguments) {
-        known = options(own);
-        isLenient = own.contains(Verb.ANY_OPTION);
-        rest = new ArrayDeque<>(List.of(arguments));
+    static {
+        // All values are texts. Picocli would load converters for many types, and look for Groovy, at each start.
+        System.setProperty("picocli.converters.excludes", ".*");
+        System.setProperty("picocli.disable.closures", "true");
     }
+
+    private CommandLineParser() {}
 
     /** The parts of a command line; options by long name. */
     record Parts(List<String> words, Map<String, String> options) {}
@@ -49,15 +50,13 @@ final class CommandLineParser {
 
     /** Finds the name of the command. Options that are not known yet are ignored. */
     static String verb(String[] arguments) {
-        List<String> words = new CommandLineParser(List.of(Verb.ANY_OPTION), arguments)
-                .read()
-                .words();
+        List<String> words = read(List.of(Verb.ANY_OPTION), arguments).words();
         return words.isEmpty() ? "" : words.get(0);
     }
 
     /** Parses the command line of a known command. */
     static Parts parse(Verb verb, String[] arguments) {
-        Parts parts = new CommandLineParser(verb.options(), arguments).read();
+        Parts parts = read(verb.options(), arguments);
         int count = parts.words().size() - 1;
         checkNumber(parts.options(), "priority");
         checkNumber(parts.options(), "timeout");
@@ -88,62 +87,49 @@ final class CommandLineParser {
         return options;
     }
 
-    private Parts read() {
-        while (!rest.isEmpty()) {
-            String word = rest.pop();
-            if (word.equals("--")) {
-                parts.words().addAll(rest);
-                rest.clear();
-            } else if (word.startsWith("--")) {
-                String[] pair = word.split("=", 2);
-                option(pair[0], pair.length == 2 ? pair[1] : null);
-            } else if (word.length() > 1 && word.charAt(0) == '-' && !Character.isDigit(word.charAt(1))) {
-                letters(word);
-            } else {
-                parts.words().add(word);
+    private static Parts read(List<String> own, String[] arguments) {
+        if (Stream.of(arguments).noneMatch(each -> each.startsWith("-"))) {
+            return new Parts(List.of(arguments), new LinkedHashMap<>());
+        }
+        Map<String, Option> known = options(own);
+        CommandLine line = new CommandLine(command(known))
+                .setUnmatchedArgumentsAllowed(true)
+                .setOverwrittenOptionsAllowed(true)
+                .setTrimQuotes(false)
+                .setExpandAtFiles(false);
+        try {
+            ParseResult result = line.parseArgs(arguments);
+            if (!result.unmatched().isEmpty() && !own.contains(Verb.ANY_OPTION)) {
+                throw invalid(result.unmatched().get(0), "");
             }
-        }
-        return parts;
-    }
-
-    /** Switches may share a dash. The first other letter ends them, and the rest of the word is its value. */
-    private void letters(String word) {
-        String first = word.substring(0, 2);
-        String more = word.substring(2);
-        Option option = known.get(first);
-        if (option == null || more.isEmpty()) {
-            option(word, null);
-        } else if (option.hasValue()) {
-            option(first, more.startsWith("=") ? more.substring(1) : more);
-        } else {
-            option(first, null);
-            letters("-" + more);
-        }
-    }
-
-    private void option(String spelling, @Nullable String attached) {
-        Option option = known.get(spelling);
-        if (option == null) {
-            refuse(spelling);
-        } else if (!option.hasValue()) {
-            if (attached == null || attached.equals("true")) {
-                parts.options().put(option.name(), "");
-            } else if (!attached.equals("false")) {
-                refuse(spelling);
+            Map<String, String> options = new LinkedHashMap<>();
+            for (OptionSpec each : result.matchedOptions()) {
+                Option option = Objects.requireNonNull(known.get(each.longestName()));
+                Object value = each.getValue();
+                if (!Boolean.FALSE.equals(value)) {
+                    options.put(option.name(), option.hasValue() ? String.valueOf(value) : "");
+                }
             }
-        } else if (attached != null) {
-            parts.options().put(option.name(), attached);
-        } else if (rest.isEmpty() || known.containsKey(rest.peek())) {
-            refuse(spelling);
-        } else {
-            parts.options().put(option.name(), rest.pop());
+            return new Parts(
+                    result.matchedPositionalsSet().stream()
+                            .flatMap(each -> each.originalStringValues().stream())
+                            .toList(),
+                    options);
+        } catch (CommandLine.ParameterException e) {
+            throw new UsageFailure("Error (argument validation): " + e.getMessage());
         }
     }
 
-    private void refuse(String option) {
-        if (!isLenient) {
-            throw invalid(option, "");
-        }
+    private static CommandSpec command(Map<String, Option> options) {
+        CommandSpec command = CommandSpec.create().interpolateVariables(false);
+        options.forEach((spelling, option) -> command.addOption(OptionSpec.builder(spelling)
+                .type(option.hasValue() ? String.class : boolean.class)
+                .build()));
+        return command.addPositional(PositionalParamSpec.builder()
+                .arity("0..*")
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .build());
     }
 
     private static void checkNumber(Map<String, String> options, String name) {

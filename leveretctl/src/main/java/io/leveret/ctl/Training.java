@@ -19,7 +19,7 @@ public final class Training {
             [{"name": "a", "running": true, "messages": 1, "rate": 0.5, "tags": [], "definition": {"a": null}}]""".getBytes(StandardCharsets.UTF_8);
 
     private static final List<String> COMMANDS = List.of(
-            "ping",
+            "-q ping",
             "status",
             "cluster_status",
             "check_running",

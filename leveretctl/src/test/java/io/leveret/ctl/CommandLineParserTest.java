@@ -36,6 +36,6 @@ class CommandLineParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"ping -n", "ping -n -q", "ping -qx", "ping --quiet=maybe", "ping --bogus"})
     void wrongOptionsAreRefused(String line) {
-        assertThatThrownBy(() -> parse(line)).hasMessageContaining("Invalid options");
+        assertThatThrownBy(() -> parse(line)).hasMessageContaining("argument validation");
     }
 }
