@@ -22,7 +22,12 @@ public final class Words {
 
     /** {@code 1,204} */
     public static String number(@Nullable Number value) {
-        return value == null ? UNKNOWN : String.format(Locale.ROOT, "%,d", value.longValue());
+        if (value == null) {
+            return UNKNOWN;
+        }
+        // A long list has thousands of small numbers, and the formatter is slow.
+        long whole = value.longValue();
+        return whole >= 0 && whole < 1_000 ? Long.toString(whole) : String.format(Locale.ROOT, "%,d", whole);
     }
 
     /** {@code 2.1 GB} */

@@ -6,8 +6,8 @@ import io.leveret.model.view.ListenerView;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.move.MessageMoves;
 import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.broker.move.MessageMoves;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -18,8 +18,8 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.shovel.ShovelDefinition;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
 /**
