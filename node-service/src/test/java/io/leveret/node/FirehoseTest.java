@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
+import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,10 @@ class FirehoseTest {
         assertThat(headers.remove("connection")).startsWith("127.0.0.1:");
         assertThat(headers.remove("node")).contains("@");
         return headers;
+    }
+
+    private static Map<String, Object> nested(int depth) {
+        return Map.of("a", depth == 1 ? 1 : nested(depth - 1));
     }
 
     @Test
@@ -73,6 +78,15 @@ class FirehoseTest {
                 channel.exchangeDeclare(longest, "fanout");
                 channel.basicPublish(longest, "", null, "body".getBytes());
                 assertThat(next(("publish." + longest).substring(0, 255))).containsEntry("exchange_name", longest);
+                channel.basicPublish(
+                        longest,
+                        "",
+                        properties
+                                .builder()
+                                .headers(nested(FieldTableCodec.DEPTH_MAX))
+                                .build(),
+                        "body".getBytes());
+                assertThat(next(("publish." + longest).substring(0, 255))).containsEntry("properties", "{}");
                 ControlFixture.expect(204, node.ask("PUT", "/vhosts/%2F", "{\"tracing\":false}"));
                 channel.basicPublish("", "q", null, "not traced".getBytes());
                 assertThat(channel.basicGet("q", true)).isNotNull();

@@ -1,5 +1,6 @@
 package io.leveret.node.shovel;
 
+import io.leveret.model.ShortString;
 import io.leveret.node.bridge.Stamp;
 import io.leveret.node.bridge.Taken;
 import io.leveret.node.bridge.To;
@@ -77,6 +78,8 @@ final class ShovelStamp implements Stamp {
             return name + " must be a number of seconds since 1970, actually was " + value;
         } else if (!isNumber && property != Property.TIMESTAMP && !(value instanceof String)) {
             return name + " must be a string, actually was " + value;
+        } else if (value instanceof String text && !ShortString.fits(text)) {
+            return name + " is longer than " + ShortString.BYTES_MAX + " bytes";
         }
         return null;
     }

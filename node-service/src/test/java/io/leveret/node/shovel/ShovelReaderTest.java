@@ -72,6 +72,8 @@ class ShovelReaderTest {
         assertThat(faults("src-delete-after", 1.5)).hasSize(1);
         assertThat(faults("reconnect-delay", 1.5)).hasSize(1);
         assertThat(faults("src-queue", null)).containsExactly("src-queue must be a string, actually was null");
+        assertThat(faults("dest-publish-properties", Map.of("app_id", "x".repeat(256))))
+                .hasSize(1);
         assertThat(faults("dest-uri", "http://a")).hasSize(1);
         assertThat(faults("src-protocol", "amqp10")).singleElement().asString().contains("no shovels for other");
         assertThat(faults("dest-publish-properties", Map.of("headers", Map.of())))

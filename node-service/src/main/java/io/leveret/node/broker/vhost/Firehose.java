@@ -6,6 +6,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.exchange.CopyHeaders;
+import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -87,8 +88,18 @@ public final class Firehose {
     private void trace(Message message, String routingKey, Map<String, Object> headers) {
         // The traces themselves are not traced.
         if (!message.exchange().equals(EXCHANGE)) {
-            byte[] properties = MessageProperties.builder().headers(headers).toBytes();
+            byte[] properties = encoded(headers);
             publisher.accept(new Message(EXCHANGE, cut(routingKey), properties, message.body(), false));
+        }
+    }
+
+    /** A trace has the message's headers two levels deeper. If that is too deep, it goes without the properties. */
+    private static byte[] encoded(Map<String, Object> headers) {
+        try {
+            return MessageProperties.builder().headers(headers).toBytes();
+        } catch (FieldTableException tooDeep) {
+            headers.put("properties", Map.of());
+            return MessageProperties.builder().headers(headers).toBytes();
         }
     }
 

@@ -54,7 +54,10 @@ public record ReplyAddress(int node, long number, String key) {
         }
         try {
             ByteBuffer place = ByteBuffer.wrap(Base64.getUrlDecoder().decode(name.substring(PREFIX.length(), dot)));
-            return new ReplyAddress(place.getInt(), place.getLong(), name.substring(dot + 1));
+            // Padding among the letters makes the place shorter.
+            return place.remaining() == PLACE_BYTES
+                    ? new ReplyAddress(place.getInt(), place.getLong(), name.substring(dot + 1))
+                    : null;
         } catch (IllegalArgumentException e) {
             return null;
         }

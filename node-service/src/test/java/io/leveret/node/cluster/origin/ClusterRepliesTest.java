@@ -68,6 +68,8 @@ class ClusterRepliesTest {
             Requester requester = new Requester(a.loop(1), new ConcurrentLinkedQueue<>());
             ReplyAddress address = a.replies.open(requester);
             assertThat(ReplyAddress.parse(address.name())).isEqualTo(address);
+            assertThat(ReplyAddress.parse("amq.rabbitmq.reply-to.AAAAAAAAAAAAAA==." + "A".repeat(22)))
+                    .isNull();
             await().until(() -> b.replies.isOpen(address).toCompletableFuture().join());
             Responder responder = new Responder(b.loop(1), new ConcurrentLinkedQueue<>());
             reply(b.replies, responder, address, 3, 0);
