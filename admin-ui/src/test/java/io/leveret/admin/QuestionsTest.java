@@ -46,7 +46,9 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(get("/policies?in=/&edit=ttl").body())
                 .contains("There is no policy “ttl” in the virtual host /", "UTC by guest.");
         String history = get("/history?kind=policy&vhost=%2F&name=ttl").body();
-        assertThat(page(press("/policies", history, "restore", "ttl"))).contains("is as it was before", "60000");
+        String question = press("/policies", history, "restore", "ttl").body();
+        assertThat(question).contains("would apply again", "1 mirror would be dropped");
+        assertThat(page(press("/policies", question, "confirmed", "yes"))).contains("is as it was before", "60000");
         assertThat(press("/policies", history, "restore", "ttl").body())
                 .contains("The present version would be replaced: message-ttl = 60000.");
     }

@@ -69,7 +69,8 @@ final class PolicyDeletion {
             PolicyView present = queries.find(target.path(), PolicyView.class).orElse(null);
             PolicyPreview effects =
                     preview(() -> queries.ask(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
-            if (present != null || (effects != null && (effects.lessSafe() > 0 || effects.limited() > 0))) {
+            if (present != null
+                    || (effects != null && effects.mirrorsDropped() + effects.leadersMoved() + effects.limited() > 0)) {
                 String lost = present == null
                         ? "The policy would apply again."
                         : "The present version would be replaced: " + settings(present) + ".";

@@ -41,7 +41,7 @@ public record CopyRow(CopyMark mark) {
         }
         return switch (mark.replica().state()) {
             case ReplicaView.State.NOT_SYNCHRONISED ->
-                "ha-sync-mode is manual: synchronise it to copy the older messages";
+                "lacks the older messages; if ha-sync-mode is manual, synchronise it";
             case ReplicaView.State.LAGGING -> "gets new messages but answers slowly; catches up automatically";
             case ReplicaView.State.DOWN -> "when the node is back, only the difference is copied";
             default -> "";

@@ -2,7 +2,6 @@ package io.leveret.admin.safety;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.view.ReplicaView;
-import java.util.Objects;
 
 /** The next step for a queue that is not safe, as one sentence. */
 public final class Advice {
@@ -17,7 +16,11 @@ public final class Advice {
             case NO_LEADER ->
                 leader != null && safety.effectOfLosing(leader.node()) == QueueSafety.Effect.FAILS_OVER
                         ? "Wait a moment: a mirror in sync takes over."
-                        : "Start " + Objects.requireNonNullElse(safety.queue().leader(), "a node with a copy") + ".";
+                        : safety.cluster().down().stream()
+                                .filter(node -> node.equals(safety.queue().leader()))
+                                .findFirst()
+                                .map(node -> "Start " + node + ".")
+                                .orElse(general);
             case LEADER_BROKEN ->
                 leader == null || leader.reason() == null ? general : "Its node says: " + leader.reason() + ".";
             case NO_POLICY ->
@@ -43,7 +46,8 @@ public final class Advice {
             case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
             case SYNCING -> "Stop no node until the mirrors are in sync.";
             case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
-            case NO_POLICY -> "Mirror them with a policy that has ha-mode.";
+            case NO_POLICY ->
+                "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
             case NO_MIRROR -> "Ask for two copies or more, on nodes that run.";
             case ONE_NODE -> "Add nodes, so that there is a place for mirrors.";
             case TEMPORARY, MIRRORED -> "Nothing to do.";

@@ -19,9 +19,9 @@ public final class FormAction {
 
     /** A node's reason as a sentence. A node's name at its beginning keeps its case. */
     public static String sentence(String reason) {
-        String text = reason.matches("(?s)[a-z]+ .*")
-                ? Character.toUpperCase(reason.charAt(0)) + reason.substring(1)
-                : reason;
+        String words = Refusals.inWords(reason);
+        String text =
+                words.matches("(?s)[a-z]+ .*") ? Character.toUpperCase(words.charAt(0)) + words.substring(1) : words;
         return text.endsWith(".") ? text : text + ".";
     }
 }
