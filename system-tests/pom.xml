@@ -74,6 +74,8 @@
             <!-- The profile "tools" runs these. -->
             <exclude>**/LargeImportIT.java</exclude>
             <exclude>**/ProvisioningIT.java</exclude>
+            <!-- It runs on request: CONTRIBUTING.md. -->
+            <exclude>**/MoveIT.java</exclude>
             <!-- The profile "gallery" runs it. -->
             <exclude>**/GalleryIT.java</exclude>
             <!-- The profile "upgrade" runs it. -->

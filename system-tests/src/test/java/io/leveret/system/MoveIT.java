@@ -13,13 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import tools.jackson.databind.JsonNode;
 
 /** Moves a long mirrored queue while leaders move and nodes die. It needs enough messages to be under way at each fault. */
-@EnabledIfSystemProperty(named = "move.messages", matches = "[0-9]+")
 class MoveIT {
-    private static final int MESSAGES = Integer.getInteger("move.messages", 0);
+    private static final int MESSAGES = Integer.getInteger("move.messages", 1_000_000);
     private static final int ROUND = 1_000;
     private static final String FROM = "/api/queues/%2F/move.from";
     private static final String TO = "/api/queues/%2F/move.to";
