@@ -474,7 +474,8 @@ final class SimulatedCluster {
             return;
         }
         faults.addMissing();
-        if (placement.leader() == null && step > 3000 && step % 1000 == 0) {
+        // As the placement controller does. A queue that stays without a leader for another reason fails the run.
+        if (placement.waitsInVain() && step > 3000 && step % 1000 == 0) {
             metadata.command(new ClusterCommand.ForceLeader(placement.incarnation()));
         }
         nodes.stream()

@@ -53,6 +53,14 @@ public record QueuePlacement(
         return replica != null && replica.isAbandoned();
     }
 
+    /**
+     * Whether nobody leads the queue, and no replica with all its messages can return: the last one was wiped or forgotten.
+     * A policy that waits for such a replica would wait for ever.
+     */
+    public boolean waitsInVain() {
+        return leader == null && replicas.stream().noneMatch(each -> each.isInSync() || each.isHolder());
+    }
+
     /** All nodes with a replica, oldest replica first. */
     public List<NodeName> nodes() {
         return nodes(replica -> true);

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The order of steps: first add missing replicas. Then remove surplus ones, an in-sync replica only while more than
  * the wanted number are in sync. Then move the leader from an unwanted or draining node to a wanted mirror in sync.
  * Nothing happens while the queue has no leader, or while the leader may not commit yet. Otherwise an empty new replica
- * could be the only one left to promote.
+ * could be the only one left to promote. But a queue that {@linkplain QueuePlacement#waitsInVain waits in vain} gets a
+ * leader by force, as soon as all its replicas are live to be compared.
  */
 public final class MirrorPlacement {
     private MirrorPlacement() {}
@@ -51,6 +52,9 @@ public final class MirrorPlacement {
     public static @Nullable PlacementStep next(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
+        if (queue.waitsInVain() && queue.nodes().stream().allMatch(loads::canHold)) {
+            return new PlacementStep.Force();
+        }
         if (leader == null || !queue.isOpened()) {
             return null;
         }

@@ -318,6 +318,11 @@ public final class PlacementController implements AutoCloseable {
                 removals.add(remove.of(placement));
             } else if (step instanceof PlacementStep.Lead lead) {
                 leads.add(lead.of(placement));
+            } else if (step instanceof PlacementStep.Force force) {
+                LOG.warn(
+                        "queue {} goes on with what is left of it: its last whole copy was wiped or forgotten",
+                        placement.queue());
+                await(store.propose(force.of(placement)), List.of(placement.incarnation()));
             }
         }
 

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
+import io.leveret.node.cluster.metadata.ClusterCommand.ForceLeader;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -12,6 +13,13 @@ public sealed interface PlacementStep {
     record Add(NodeName node) implements PlacementStep {
         AddReplica.Step of(QueuePlacement queue) {
             return new AddReplica.Step(queue.incarnation(), node, queue.version());
+        }
+    }
+
+    /** Makes the least behind replica the leader, whatever the policy says. */
+    record Force() implements PlacementStep {
+        ForceLeader of(QueuePlacement queue) {
+            return new ForceLeader(queue.incarnation());
         }
     }
 

@@ -90,6 +90,44 @@ class PlacementControllerTest {
     }
 
     @Test
+    void aQueueWithoutMirrorsGoesOnWhenItsStoppedNodeReturnsWithAnEmptyDisk() {
+        scene.declare("q", "A");
+        scene.leave("A");
+        scene.upWiped("A");
+        seen.appears("A", 2);
+        assertThat(scene.queue("q").leader()).isNull();
+        store.changed();
+        pass(200);
+        assertThat(scene.shape("q")).isEqualTo("A*");
+    }
+
+    @Test
+    void whenSyncedWaitsOnlyForAWholeCopyThatCanReturn() {
+        policy(Map.of("ha-mode", "all", "ha-promote-on-failure", "when-synced"));
+        scene.declare("q", "ABC");
+        scene.shrink("q", "B");
+        scene.shrink("q", "C");
+        scene.down("A");
+        store.changed();
+        pass(200);
+        assertThat(scene.queue("q").leader()).as("A may return").isNull();
+
+        scene.down("C");
+        scene.upWiped("A");
+        seen.appears("A", 2);
+        store.changed();
+        pass(200);
+        assertThat(scene.queue("q").leader()).as("C may have the most").isNull();
+
+        scene.up("C");
+        seen.appears("C", 2);
+        store.changed();
+        pass(200);
+        assertThat(scene.shape("q")).isEqualTo("abC*");
+        assertThat(scene.queue("q").abandoned()).contains(n("B"));
+    }
+
+    @Test
     void aPolicyIsAppliedStepByStep() {
         scene.declare("q", "A");
         policy(Scene.listed("BC"));

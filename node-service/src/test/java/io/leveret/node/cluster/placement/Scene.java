@@ -74,6 +74,11 @@ final class Scene {
                 n(node), known == null ? 1 : known.boot() + 1, new UUID(node.charAt(0), 0), isWitness, Set.of()));
     }
 
+    /** The node starts again with an empty disk. */
+    void upWiped(String node) {
+        apply(new ClusterCommand.NodeUp(n(node), boot(node) + 1, new UUID(node.charAt(0), index), false, Set.of()));
+    }
+
     void down(String node) {
         apply(new ClusterCommand.NodeDown(n(node), boot(node)));
     }
