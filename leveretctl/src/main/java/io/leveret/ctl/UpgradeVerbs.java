@@ -15,10 +15,14 @@ final class UpgradeVerbs {
 
     static List<Verb> all() {
         return List.of(
-                Verb.plain(
+                new Verb(
                         "drain",
                         GROUP,
                         "Puts the node in maintenance mode: moves its leaders, shovels and clients away",
+                        "[--sync]",
+                        List.of("--sync"),
+                        0,
+                        0,
                         UpgradeVerbs::drain),
                 Verb.plain(
                         "revive",
@@ -87,10 +91,11 @@ final class UpgradeVerbs {
     private static void drain(Call call) {
         call.say("Will put node " + call.node()
                 + " into maintenance mode. The node will no longer serve any client traffic!");
-        setMaintenance(call, "PUT");
+        String path = MAINTENANCE + (call.has("--sync") ? "?sync=true" : "");
+        setMaintenance(call, "PUT", path);
         int seconds = Await.seconds(call, AWAIT_SECONDS);
-        Await.until(seconds, () -> left(call.client().get(MAINTENANCE)).isEmpty());
-        JsonNode progress = call.client().get(MAINTENANCE);
+        Await.until(seconds, () -> left(call.client().get(path)).isEmpty());
+        JsonNode progress = call.client().get(path);
         if (!left(progress).isEmpty()) {
             throw CtlFailure.error(
                     CtlFailure.TIMED_OUT,
@@ -111,11 +116,11 @@ final class UpgradeVerbs {
 
     private static void revive(Call call) {
         call.say("Will put node " + call.node() + " back into regular operating mode.");
-        setMaintenance(call, "DELETE");
+        setMaintenance(call, "DELETE", MAINTENANCE);
     }
 
-    private static void setMaintenance(Call call, String method) {
-        ControlClient.Answer answer = call.client().ask(method, MAINTENANCE, null);
+    private static void setMaintenance(Call call, String method, String path) {
+        ControlClient.Answer answer = call.client().ask(method, path, null);
         if (answer.isMissing()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,

@@ -185,6 +185,24 @@ class UpkeepTest {
     }
 
     @Test
+    void aDrainWithSyncAlsoMovesAQueueWhoseMirrorsWaitForAnOperator() throws Exception {
+        c.fill("manual");
+        a.ask("PUT", "/policies/%2F/manual", "{'pattern':'^manual','definition':{'ha-mode':'all'}}");
+        await().until(() ->
+                c.ask("GET", "/queues/%2F/manual", "").path("slave_nodes").size() == 2);
+        assertThat(c.ask("GET", MAINTENANCE, "").path("staying").toString()).contains("manual");
+        assertThat(c.ask("GET", MAINTENANCE + "?sync=true", "").path("staying").toString())
+                .doesNotContain("manual");
+
+        c.ask("PUT", MAINTENANCE + "?sync=true", "");
+        await().until(() -> leader("manual").matches("[ab]"));
+        try (Connection connection = b.connect()) {
+            assertThat(connection.createChannel().messageCount("manual")).isEqualTo(MESSAGES);
+        }
+        c.ask("DELETE", MAINTENANCE, "");
+    }
+
+    @Test
     void aStopWaitsForAMirrorAndARestartEndsTheMaintenance() throws Exception {
         c.fill("late");
         // An alarm holds the synchronisation up.

@@ -87,6 +87,15 @@ class ScriptsIT {
     @Order(Integer.MAX_VALUE)
     void aNewNodeTakesThePlaceOfTheFirst() throws Exception {
         assertThat(shell("bin/leveret add")).contains("rabbit4 has joined");
+        try (Connection connection = Cluster.connectTo(FIRST_PORT)) {
+            Channel channel = connection.createChannel();
+            shell("bin/leveretctl clear_policy ha");
+            channel.queueDeclare("unsynced", false, false, false, null);
+            channel.confirmSelect();
+            channel.basicPublish("", "unsynced", null, "clover".getBytes(StandardCharsets.UTF_8));
+            channel.waitForConfirmsOrDie();
+            shell("bin/leveretctl set_policy ha . '{\"ha-mode\":\"all\"}'");
+        }
         assertThat(shell("bin/leveret remove rabbit1")).contains("rabbit1 has left");
 
         assertThat(data.resolve("rabbit1")).doesNotExist();
@@ -95,7 +104,11 @@ class ScriptsIT {
                 .contains("rabbit3@localhost, state: running, role: witness", "rabbit4@localhost, state: running")
                 .doesNotContain("Node: rabbit1@");
         assertThat(shell("bin/leveretctl peek shop:orders 1")).contains("carrots");
+        assertThat(shell("bin/leveretctl peek unsynced 1")).contains("clover");
         assertThat(shell("curl -fsS -u guest:guest 127.0.0.1:15672/api/nodes")).contains("rabbit4@localhost");
+
+        shell("bin/leveret kill rabbit4");
+        assertThat(shell("bin/leveret remove rabbit4 --force")).contains("rabbit4 has left", "A cluster of two stops");
     }
 
     private static String shell(String script) throws Exception {

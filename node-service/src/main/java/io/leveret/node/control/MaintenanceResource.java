@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class MaintenanceResource {
     private static final long MEASURE_SECONDS = 2;
     private static final String OWN = "/node/maintenance";
+    private static final String SYNC = "sync";
 
     private final Resources resources;
 
@@ -35,14 +36,27 @@ final class MaintenanceResource {
     }
 
     void addTo(Routes routes) {
-        routes.add("GET", "node/maintenance", request -> progress())
-                .add("PUT", "node/maintenance", request -> setDraining(true))
+        routes.add("GET", "node/maintenance", request -> progress(request.flag(SYNC)))
+                .add("PUT", "node/maintenance", this::drain)
                 .add("DELETE", "node/maintenance", request -> setDraining(false))
                 .add("GET", "maintenance", request -> ofAllNodes())
-                .add("GET", "nodes/{}/maintenance", atNode(this::progress))
+                .add("GET", "nodes/{}/maintenance", atNode(() -> progress(false)))
                 .add("PUT", "nodes/{}/maintenance", atNode(() -> setDraining(true)))
                 .add("DELETE", "nodes/{}/maintenance", atNode(() -> setDraining(false)))
                 .add("POST", "rebalance/queues", this::rebalance);
+    }
+
+    private Answer drain(ControlRequest request) {
+        Answer answer = setDraining(true);
+        if (request.flag(SYNC)) {
+            ControlScope scope = resources.scope();
+            for (QueuePlacement each : scope.store().cluster().placements().values()) {
+                if (each.isLedBy(scope.store().localNode()) && !each.inSync().containsAll(each.mirrors())) {
+                    scope.replicas().synchronise(each.queue());
+                }
+            }
+        }
+        return answer;
     }
 
     private Answer setDraining(boolean isDraining) {
@@ -64,11 +78,12 @@ final class MaintenanceResource {
         ClusterView cluster = resources.cluster();
         Map<String, @Nullable Object> all = new TreeMap<>();
         cluster.glances(new Delegation(cluster).others(), OWN).forEach((node, told) -> all.put(node.value(), told));
-        all.put(cluster.scope().store().localNode().value(), progress().body());
+        all.put(cluster.scope().store().localNode().value(), progress(false).body());
         return Answer.of(all);
     }
 
-    private Answer progress() {
+    /** @param isSynchronising mirrors that are not in sync will be, so that their queues can move */
+    private Answer progress(boolean isSynchronising) {
         ControlScope scope = resources.scope();
         ClusterImage image = resources.cluster().image();
         NodeName self = scope.store().localNode();
@@ -77,7 +92,9 @@ final class MaintenanceResource {
                 .toList();
         List<String> staying = led.stream()
                 .filter(each -> each.mirrors().stream()
-                        .noneMatch(node -> each.isInSync(node) && image.isLive(node) && !image.isDraining(node)))
+                        .noneMatch(node -> (isSynchronising || each.isInSync(node))
+                                && image.isLive(node)
+                                && !image.isDraining(node)))
                 .map(each -> each.queue().toString())
                 .toList();
         NodeReport own = Await.result(resources.cluster().local(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
