@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Takes a node out of its cluster without the loss of a mirrored message. The node takes part in the cluster once more,
@@ -102,7 +102,16 @@ final class Departure {
     }
 
     private boolean isLast() {
-        return store.voters().equals(Set.of(self));
+        return others().isEmpty();
+    }
+
+    /** Also those without a vote: after force_boot they return for what only this node has. */
+    private List<NodeName> others() {
+        return Stream.concat(store.voters().stream(), store.cluster().nodes().keySet().stream())
+                .filter(each -> !each.equals(self))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Also begins to synchronise the queues that are not, because their policy may leave that to an operator. */
@@ -113,16 +122,13 @@ final class Departure {
             obstacle = "no other running node has all messages of "
                     + needing.stream().limit(NAMED_MAX).toList()
                     + (needing.size() > NAMED_MAX ? " and " + (needing.size() - NAMED_MAX) + " more" : "")
-                    + ". Start the nodes of the mirrors, or let the policy name another node";
+                    + ". Start the nodes of the mirrors, or let the policy ask for a mirror on another node";
         }
         return needing.isEmpty();
     }
 
     private boolean doesMajorityRemain() {
-        List<NodeName> others = store.voters().stream()
-                .filter(each -> !each.equals(self))
-                .sorted()
-                .toList();
+        List<NodeName> others = others();
         List<NodeName> down =
                 others.stream().filter(each -> !store.cluster().isLive(each)).toList();
         boolean isEnough = 2 * down.size() < others.size();

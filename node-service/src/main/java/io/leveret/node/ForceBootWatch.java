@@ -3,6 +3,7 @@ package io.leveret.node;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.Comeback;
 import io.leveret.node.cluster.metadata.ForceBoot;
@@ -43,12 +44,15 @@ import org.slf4j.LoggerFactory;
  * a new majority, and they do -------------------------> the same: those left behind may be a majority of their own
  * a majority, and others serve without this node ------> an error in the log: the cluster is split
  * a replica is merged after a return ------------------> the report says so
+ * a member is down, and serves another cluster --------> an error in the log of both
  * the cluster has two voters --------------------------> a warning in the log
  * </pre>
  */
 final class ForceBootWatch implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootWatch.class);
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    /** In looks. The first question loads an HTTP client, which must not slow down the failover. */
+    private static final int ABSENT_ASKED_EVERY = 5;
 
     private final RatisMetadataStore store;
     private final FoundMessages found;
@@ -67,6 +71,7 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
 
     private boolean isFirstLook = true;
     private boolean hadTwoVoters;
+    private long looksWithAbsent;
     private String lastProblem = "";
 
     ForceBootWatch(
@@ -110,7 +115,10 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
     }
 
     /** See {@link OtherSide#answer}. */
-    Standing standing(NodeName asking) throws IOException {
+    Standing standing(NodeName asking, @Nullable String clusterId) throws IOException {
+        if (clusterId != null && !clusterId.equals(atStart.clusterId())) {
+            others.askedByStranger(asking);
+        }
         return OtherSide.answer(store, atStart, folder, asking, isSettled);
     }
 
@@ -142,6 +150,7 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
                 }
             } else if (current != null && (isSettled || settle())) {
                 warnOfTwoVoters();
+                askAbsentMembers();
                 followMerges(current);
                 if (store.cluster().generation() > 0
                         && store.cluster().nodes().values().stream().allMatch(ClusterNode::isLive)) {
@@ -221,6 +230,18 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
             LOG.warn("this cluster has two nodes, so it stops when either does. Add a witness: see docs/two-nodes.md");
         }
         hadTwoVoters = hasTwo;
+    }
+
+    /** A node that lost its disk, and whose settings name no other node, founds a cluster of its own. */
+    private void askAbsentMembers() {
+        ClusterImage image = store.cluster();
+        List<MemberAddress> absent = image.addresses().values().stream()
+                .filter(each -> !image.isLive(each.name()))
+                .toList();
+        looksWithAbsent = absent.isEmpty() ? 0 : looksWithAbsent + 1;
+        if (looksWithAbsent % ABSENT_ASKED_EVERY == 0) {
+            others.ask(new Roster(atStart.clusterId(), absent), Set.of(), answer -> false);
+        }
     }
 
     private void followMerges(ForceBootReport current) throws IOException {

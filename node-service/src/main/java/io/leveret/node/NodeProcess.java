@@ -337,7 +337,7 @@ final class NodeProcess implements NodeControl, MemberControl {
     @Override
     public void rename(NodeName to) {
         whileStopped(() -> {
-            if (!entry.hasLog()) {
+            if (!entry.hasData()) {
                 throw new IOException("this node has no data. Just start it under the new name");
             }
             withFolder(() -> new Renaming(config.nodeName(), to).store(metadata()));
@@ -346,12 +346,12 @@ final class NodeProcess implements NodeControl, MemberControl {
     }
 
     @Override
-    public Standing standing(NodeName asking) {
+    public Standing standing(NodeName asking, @Nullable String clusterId) {
         Broker running = broker;
         if (running == null || state.isStarting()) {
             throw new IllegalStateException("the broker does not run");
         }
-        return unchecked(() -> running.forceBoots().standing(asking));
+        return unchecked(() -> running.forceBoots().standing(asking, clusterId));
     }
 
     @Override
@@ -385,7 +385,7 @@ final class NodeProcess implements NodeControl, MemberControl {
     public List<QueueName> reset(boolean isForced) {
         return whileStopped(() -> {
             boolean hasOthers = !isForced
-                    && entry.hasLog()
+                    && entry.hasData()
                     && entry.stored().orElseThrow().members().size() > 1;
             List<QueueName> lost = hasOthers ? leave() : List.of();
             withFolder(() -> ownData.reset(randomness, clock));

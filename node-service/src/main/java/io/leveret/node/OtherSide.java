@@ -17,14 +17,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the nodes of this cluster that serve with a majority. It uses the control API, because Raft reaches only nodes of
- * one generation. Any thread.
+ * one generation. It logs once for each node that it and this one are in different clusters. Any thread.
  */
 final class OtherSide {
+    private static final Logger LOG = LoggerFactory.getLogger(OtherSide.class);
+
+    private final Set<NodeName> strangers = ConcurrentHashMap.newKeySet();
     private final NodeConfig config;
     private final NodeClock clock;
     private final Randomness randomness;
@@ -61,8 +67,31 @@ final class OtherSide {
             greetings = new Greetings(config.secret(), clock, randomness);
         }
         return greetings
-                .standing(member.control(), config.nodeName())
-                .thenApply(answer -> answer.filter(each -> each.clusterId().equals(clusterId)));
+                .standing(member.control(), config.nodeName(), clusterId)
+                .thenApply(answer -> answer.filter(each -> isOf(clusterId, each, member.name())));
+    }
+
+    private boolean isOf(String clusterId, Standing answer, NodeName member) {
+        if (answer.clusterId().equals(clusterId)) {
+            strangers.remove(member);
+            return true;
+        }
+        if (strangers.add(member)) {
+            LOG.error(
+                    "member {} serves another cluster: it was wiped or reset, and has not joined again. Its clients do not see the queues of this one. Let it join, or use forget_cluster_node",
+                    member);
+        }
+        return false;
+    }
+
+    /** A node of another cluster counts this one as a member. */
+    void askedByStranger(NodeName asking) {
+        if (strangers.add(asking)) {
+            LOG.error(
+                    "{} counts this node as a member, but this node serves another cluster. If it has lost its data, run stop_app, join_cluster {} and start_app on it. Otherwise run forget_cluster_node there",
+                    asking,
+                    asking);
+        }
     }
 
     /** The answer to such a question. */

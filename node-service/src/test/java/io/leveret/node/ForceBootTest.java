@@ -11,8 +11,10 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -130,10 +132,22 @@ class ForceBootTest extends WholeNodesTest {
         atOnce(NodeProcess::stopBroker, b, c);
         a.process.forceBoot();
         a.process.startBroker();
+        expectNoResetOfTheSurvivor(a);
         assertThatThrownBy(() -> c.process.reset(false)).hasMessageContainingAll("keeps its data", "force_boot");
         atOnce(NodeProcess::startBroker, b, c);
         assertThat(List.of(b, c)).allMatch(each -> each.store().cluster().generation() == 2);
         expectMerged(a, 4 * MESSAGES);
+    }
+
+    /** It is the only voter, but not the last member. */
+    private void expectNoResetOfTheSurvivor(Node survivor) {
+        survivor.process.stopBroker();
+        Future<?> reset = threads.submit(() -> survivor.process.reset(false));
+        survivor.awaitStatus("leaving", "other nodes to have 1 of its queues in sync");
+        await().during(Duration.ofSeconds(1)).until(() -> !reset.isDone());
+        survivor.process.stopBroker();
+        assertThatThrownBy(reset::get).hasMessageContaining("keeps its data");
+        survivor.process.startBroker();
     }
 
     private static void pause(Node... all) {

@@ -82,8 +82,8 @@ public final class Greetings {
     }
 
     /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
-    public CompletableFuture<Optional<Standing>> standing(String control, NodeName self) {
-        String path = PeerControl.path("node", "process", "standing", self.value());
+    public CompletableFuture<Optional<Standing>> standing(String control, NodeName self, String clusterId) {
+        String path = PeerControl.path("node", "process", "standing", self.value()) + "?cluster=" + clusterId;
         return CompletableFuture.completedFuture(control)
                 .thenCompose(address -> peers.ask(address, "GET", path, new byte[0]))
                 .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)

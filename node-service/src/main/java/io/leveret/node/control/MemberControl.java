@@ -8,6 +8,7 @@ import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.Standing;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** How the process of a node enters and leaves a cluster. Any thread. The methods block. */
 public interface MemberControl {
@@ -69,9 +70,10 @@ public interface MemberControl {
     /**
      * What this node's cluster knows of another node.
      *
+     * @param clusterId of the asking node, which counts this one as a member; null if it does not say
      * @throws IllegalStateException when this node does not serve with a majority
      */
-    Standing standing(NodeName asking);
+    Standing standing(NodeName asking, @Nullable String clusterId);
 
     /** The report of this node's last forced start, or of its last return after one. */
     ForceBootReport forceBootReport();

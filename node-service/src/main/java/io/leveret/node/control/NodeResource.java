@@ -86,7 +86,10 @@ final class NodeResource {
     }
 
     private Answer standing(ControlRequest request) {
-        return answered(() -> Answer.of(resources.node().member().standing(new NodeName(request.part(0)))));
+        return answered(() -> Answer.of(resources
+                .node()
+                .member()
+                .standing(new NodeName(request.part(0)), request.query().get("cluster"))));
     }
 
     private Answer forceBootReport() {

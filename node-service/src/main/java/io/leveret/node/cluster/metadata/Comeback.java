@@ -47,7 +47,11 @@ public final class Comeback {
     public Comeback(MetadataSettings settings) {
         this.settings = settings;
         this.folder = settings.folder();
-        this.formerLog = folder.resolve(ASIDE).resolve("log");
+        this.formerLog = formerLog(folder);
+    }
+
+    static Path formerLog(Path folder) {
+        return folder.resolve(ASIDE).resolve("log");
     }
 
     /** The cluster generation of this node's data. */

@@ -86,8 +86,7 @@ final class GroupFormation {
         if (!Files.isDirectory(groupFolder(settings, generation))) {
             return null;
         }
-        Optional<byte[]> content = new AtomicFile(settings.folder().resolve(FILE)).read();
-        return content.isEmpty() || !new String(content.get(), StandardCharsets.UTF_8).equals(EMPTY);
+        return !isNoted(settings.folder(), EMPTY);
     }
 
     /** Notes that this node had data, so that it never takes part in forming a new cluster. */
@@ -105,8 +104,13 @@ final class GroupFormation {
         new AtomicFile(folder.resolve(FILE)).write(EMPTY.getBytes(StandardCharsets.UTF_8));
     }
 
-    private boolean isNoted(String word) throws IOException {
-        Optional<byte[]> content = file.read();
+    /** See {@link #lost}. */
+    static boolean isLost(Path folder) throws IOException {
+        return isNoted(folder, LOST);
+    }
+
+    private static boolean isNoted(Path folder, String word) throws IOException {
+        Optional<byte[]> content = new AtomicFile(folder.resolve(FILE)).read();
         return content.isPresent() && new String(content.get(), StandardCharsets.UTF_8).equals(word);
     }
 
@@ -162,11 +166,11 @@ final class GroupFormation {
         }
         if (isSomewhere) {
             beginEmpty();
-        } else if (!isUnknown && isNoted(LOST)) {
+        } else if (!isUnknown && isLost(settings.folder())) {
             throw new IOException(
                     "the metadata of this node was damaged, and no other node has any. Restore the folder "
                             + settings.folder() + " of one node from a copy");
-        } else if (!isUnknown && !isNoted(JOINING)) {
+        } else if (!isUnknown && !isNoted(settings.folder(), JOINING)) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
             begin(WITH_VOTERS, true);
             isRecorded = true;

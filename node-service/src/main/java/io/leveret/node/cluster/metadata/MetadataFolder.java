@@ -24,6 +24,11 @@ public final class MetadataFolder {
         }
     }
 
+    /** Whether the node has given up its log and waits for that of its cluster. Its journal still has its messages. */
+    public static boolean awaitsLog(Path folder) throws IOException {
+        return !hasLog(folder) && (GroupFormation.isLost(folder) || Files.exists(Comeback.formerLog(folder)));
+    }
+
     /** Makes the next start of a store without data wait for a cluster that exists, and never form one. */
     public static void prepareToJoin(Path folder) throws IOException {
         Files.createDirectories(folder);

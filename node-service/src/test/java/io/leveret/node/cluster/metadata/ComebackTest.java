@@ -80,6 +80,7 @@ class ComebackTest {
         for (int generation = 1; generation <= 2; generation++) {
             comeback.prepare(cluster(generation), STORE, HELD);
             assertThat(MetadataFolder.hasLog(folder)).isFalse();
+            assertThat(MetadataFolder.awaitsLog(folder)).isTrue();
             log(generation, "partial");
         }
         comeback.undo();
