@@ -85,6 +85,21 @@ final class ClusterEntry {
         return MetadataFolder.hasLog(MetadataFolder.in(config.data()));
     }
 
+    /**
+     * As {@link #hasLog}, for commands that take a node without a log for empty.
+     *
+     * @throws IOException when the node has messages, but waits for the metadata that describes them
+     */
+    boolean hasData() throws IOException {
+        if (MetadataFolder.awaitsLog(MetadataFolder.in(config.data()))) {
+            throw new IOException(
+                    "node " + config.nodeName() + " keeps its data: it has messages, and still waits for the"
+                            + " metadata of its cluster. Start it while the other nodes run, and try again. 'force_reset'"
+                            + " deletes the data, whatever is lost by that");
+        }
+        return hasLog();
+    }
+
     /** See {@link io.leveret.node.control.MemberControl#greeting}. */
     Greeting greeting() throws IOException {
         if (isLookingForTwin) {
@@ -259,14 +274,17 @@ final class ClusterEntry {
                 config.discovery().foundersMin(),
                 HexFormat.of().formatHex(id));
         search = running;
+        long patienceEnd = clock.nanoTime() + config.netTickTime().toNanos();
         while (true) {
             List<String> problems = new ArrayList<>();
             Set<String> addresses = new TreeSet<>(lookUp(problems));
+            config.members().forEach(each -> addresses.add(each.control()));
             running.greeting().members().forEach(each -> addresses.add(each.control()));
             addresses.remove(config.self().control());
             List<Greeting> answers = ask(addresses, problems);
-            // A silent address may be that of a cluster which exists, so nothing is founded beside it.
-            if (problems.isEmpty() || answers.stream().anyMatch(each -> each.clusterId() != null)) {
+            // A silent address may be that of a cluster which exists, or of a node that starts a moment later.
+            boolean isGivenUp = clock.nanoTime() - patienceEnd >= 0 && running.canDoWithout(problems.size(), answers);
+            if (problems.isEmpty() || isGivenUp || answers.stream().anyMatch(each -> each.clusterId() != null)) {
                 Optional<Roster> found = running.round(answers);
                 if (found.isPresent()) {
                     return found.get();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
@@ -14,7 +15,9 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.runtime.AtomicFile;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,12 +88,17 @@ class ClusteringTest extends WholeNodesTest {
         Node b = new Node("b", Map.of(), a);
         Node c = new Node("c", Map.of(), a);
         atOnce(NodeProcess::startBroker, a, b, c);
+        a.fill("wiped");
         a.process.stopBroker();
         a.process.reset(true);
 
-        a.process.startBroker();
-        a.fill("own");
-        b.fill("theirs");
+        try (LoggedLines log = new LoggedLines()) {
+            a.process.startBroker();
+            a.fill("own");
+            b.fill("theirs");
+            log.await("member a serves another cluster");
+            log.await("counts this node as a member, but this node serves another cluster");
+        }
         a.awaitMembers("a");
         assertThat(a.store().cluster().placements()).containsOnlyKeys(QueueName.of("/", "own"));
 
@@ -98,6 +106,10 @@ class ClusteringTest extends WholeNodesTest {
         a.process.join(c.address.control());
         a.process.startBroker();
         a.expectAll("theirs");
+        await().until(() ->
+                b.store().cluster().placement(QueueName.of("/", "wiped")).isOpened());
+        b.fill("wiped");
+        b.expectAll("wiped");
 
         // A node that was forgotten can be reset, although no majority talks to it.
         c.process.stopBroker();
@@ -105,6 +117,25 @@ class ClusteringTest extends WholeNodesTest {
         b.store().propose(new ClusterCommand.ForgetNode(c.address.name()));
         b.awaitMembers("a", "b");
         assertThat(c.process.reset(false)).isEmpty();
+    }
+
+    @Test
+    void theExpectedMajorityFoundsAClusterAndTheLastNodeJoinsLater() throws Exception {
+        Map<String, String> settings = Map.of("LEVERET_EXPECTED_NODES", "2", "LEVERET_NET_TICKTIME", "5");
+        Node late = new Node("a", settings);
+        Node b = new Node("b", settings);
+        Node c = new Node("c", settings);
+        for (Node each : nodes) {
+            each.environment.put("LEVERET_INITIAL_MEMBERS", late.address + "," + b.address + "," + c.address);
+            each.configureAgain();
+        }
+        atOnce(NodeProcess::startBroker, b, c);
+        b.awaitMembers("b", "c");
+        b.fill("orders");
+
+        late.process.startBroker();
+        late.awaitMembers("a", "b", "c");
+        late.expectAll("orders");
     }
 
     @Test
@@ -272,6 +303,18 @@ class ClusteringTest extends WholeNodesTest {
                 }
             }
         }
+    }
+
+    @Test
+    void aNodeThatWaitsForMetadataInPlaceOfItsDamagedOneIsNotTakenForEmpty() throws Exception {
+        Node a = new Node("a", Map.of());
+        Path note = Files.createDirectories(folder.resolve("a/metadata")).resolve("begun");
+        new AtomicFile(note).write("lost".getBytes(StandardCharsets.UTF_8));
+
+        assertThatThrownBy(() -> a.process.reset(false)).hasMessageContaining("keeps its data");
+        assertThatThrownBy(() -> a.process.rename(new NodeName("z"))).hasMessageContaining("keeps its data");
+        a.process.reset(true);
+        assertThat(note).doesNotExist();
     }
 
     @Test

@@ -52,7 +52,7 @@ abstract class WholeNodesTest {
         final Map<String, String> environment = new HashMap<>();
         final MemberAddress address;
         final int amqpPort = ports.next();
-        final NodeProcess process;
+        NodeProcess process;
         ControlServer server;
 
         Node(String name, Map<String, String> further, Node... listed) throws Exception {
@@ -76,6 +76,13 @@ abstract class WholeNodesTest {
                     new InetSocketAddress(address.host(), address.controlPort()),
                     ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()),
                     () -> true);
+        }
+
+        /** Lets a node that has not started yet read its environment again. */
+        void configureAgain() throws Exception {
+            server.close();
+            process = newProcess();
+            listen();
         }
 
         NodeProcess newProcess() {

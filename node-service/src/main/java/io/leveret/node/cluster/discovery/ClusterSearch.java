@@ -21,6 +21,9 @@ import java.util.TreeSet;
  * <p>Candidates are never dropped. So of two founders with a common candidate, one would have had the other as a
  * candidate, too, and needed its consent. A founder never consents, so nodes that have heard of each other found one cluster.
  *
+ * <p>Listed nodes are candidates from the start, unless a majority of them is enough. Then only those that answer are: two
+ * majorities have a node in common.
+ *
  * <p>Pure. One thread, but any may call {@link #greeting}.
  */
 public final class ClusterSearch {
@@ -40,7 +43,10 @@ public final class ClusterSearch {
         this.self = self;
         this.foundersMin = foundersMin;
         this.idIfFounder = idIfFounder;
-        listed.forEach(each -> candidates.put(each.name(), each));
+        boolean isMajorityEnough = foundersMin < listed.size() && isMajorityOf(listed.size());
+        listed.stream()
+                .filter(each -> !isMajorityEnough || each.name().equals(self))
+                .forEach(each -> candidates.put(each.name(), each));
         greeting = new Greeting(self, null, List.copyOf(candidates.values()));
     }
 
@@ -52,6 +58,17 @@ public final class ClusterSearch {
     /** Why the last round has found no cluster. */
     public String obstacle() {
         return obstacle;
+    }
+
+    /** Whether a cluster may be founded without the addresses that are silent, because they are too few for another. */
+    public boolean canDoWithout(int silent, List<Greeting> answers) {
+        Set<NodeName> present = new TreeSet<>(Set.of(self));
+        answers.forEach(each -> present.add(each.node()));
+        return present.size() >= foundersMin && isMajorityOf(present.size() + silent);
+    }
+
+    private boolean isMajorityOf(int nodes) {
+        return 2 * foundersMin > nodes;
     }
 
     /** Takes the answers of one round. Returns the cluster, after which there must be no further round. */

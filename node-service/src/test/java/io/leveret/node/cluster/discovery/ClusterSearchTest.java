@@ -13,23 +13,34 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSearchTest {
     private static final int NODES = 5;
     private static final int FOUNDERS = 3;
 
-    private static ClusterSearch search(int node) {
-        MemberAddress self = MemberAddress.parse(node + "=host");
-        return new ClusterSearch(self.name(), List.of(self), FOUNDERS, "of " + node);
+    private static MemberAddress address(int node) {
+        return MemberAddress.parse(node + "=host");
+    }
+
+    /** @param isListed whether the settings name all nodes, or only this one */
+    private static ClusterSearch search(int node, boolean isListed, int founders) {
+        List<MemberAddress> listed = IntStream.range(0, NODES)
+                .filter(each -> isListed || each == node)
+                .mapToObj(ClusterSearchTest::address)
+                .toList();
+        return new ClusterSearch(address(node).name(), listed, founders, "of " + node);
     }
 
     /** Each node hears any of the others, and their answers may be old. */
-    @Test
-    void nodesThatSeeDifferentOthersFoundExactlyOneCluster() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodesThatSeeDifferentOthersFoundExactlyOneCluster(boolean isListed) {
         for (int seed = 0; seed < 1_000; seed++) {
             Random random = new Random(seed);
             List<ClusterSearch> searches = IntStream.range(0, NODES)
-                    .mapToObj(ClusterSearchTest::search)
+                    .mapToObj(node -> search(node, isListed, FOUNDERS))
                     .toList();
             List<List<Greeting>> said = new ArrayList<>();
             searches.forEach(each -> said.add(new ArrayList<>(List.of(each.greeting()))));
@@ -56,8 +67,27 @@ class ClusterSearchTest {
     }
 
     @Test
+    void onlyAnExpectedMajorityFoundsAClusterWithoutTheOthers() {
+        List<MemberAddress> three = List.of(address(0), address(1), address(2));
+        List<Greeting> answers = three.stream()
+                .skip(1)
+                .map(each -> new Greeting(each.name(), null, three))
+                .toList();
+
+        ClusterSearch search = search(0, true, FOUNDERS);
+        assertThat(search.canDoWithout(3, answers.subList(0, 1))).isFalse();
+        assertThat(search.canDoWithout(3, answers)).as("three of six").isFalse();
+        assertThat(search.canDoWithout(2, answers)).isTrue();
+        assertThat(search.round(answers)).map(Roster::members).contains(three);
+
+        ClusterSearch tooFew = search(0, true, 2);
+        assertThat(tooFew.canDoWithout(2, answers)).isFalse();
+        assertThat(tooFew.round(answers)).isEmpty();
+    }
+
+    @Test
     void aNodeDoesNotChooseBetweenTwoClusters() {
-        ClusterSearch search = search(0);
+        ClusterSearch search = search(0, false, FOUNDERS);
 
         assertThat(search.round(List.of(
                         new Greeting(new NodeName("1"), "one", List.of()),
