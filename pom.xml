@@ -306,6 +306,16 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only MembersIT, which no other build runs: docs/clustering.md. -->
+      <id>members</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>MembersIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only ScriptsIT, which no other build runs: CONTRIBUTING.md. -->
       <id>scripts</id>
       <properties>

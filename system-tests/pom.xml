@@ -80,6 +80,8 @@
             <exclude>**/GalleryIT.java</exclude>
             <!-- The profile "upgrade" runs it. -->
             <exclude>**/UpgradeIT.java</exclude>
+            <!-- The profile "members" runs it. -->
+            <exclude>**/MembersIT.java</exclude>
             <!-- The profile "scripts" runs it. -->
             <exclude>**/ScriptsIT.java</exclude>
           </excludes>

@@ -46,6 +46,8 @@ final class Cluster extends BrokerCluster {
     private final Map<String, String> settings;
     private final @Nullable Lab lab;
     private Path programs = HOME;
+    /** The first nodes, which start together. */
+    private int founders;
 
     private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls, int metrics) {}
 
@@ -66,6 +68,7 @@ final class Cluster extends BrokerCluster {
                     amqp, ports[at + 1], ports[at + 2], ports[at + 3], ports[at + 4], ports[at + 5], ports[at + 6]));
         }
         this.adminPort = ports[count * 7];
+        this.founders = count;
     }
 
     /**
@@ -118,6 +121,14 @@ final class Cluster extends BrokerCluster {
         return started(new Cluster(name, count, settings, lab));
     }
 
+    /** As {@link #start}, with ports for further nodes. These join when they are launched. */
+    static Cluster startWithSpares(String name, int count, int spares, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count + spares, settings, null);
+        cluster.founders = count;
+        return started(cluster);
+    }
+
     /** Starts nodes and admin of another checkout, whose programs are packaged. */
     static Cluster startFrom(Path checkout, String name, int count) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(name, count, Map.of(), null);
@@ -133,7 +144,7 @@ final class Cluster extends BrokerCluster {
     private static Cluster started(Cluster cluster) throws IOException, InterruptedException {
         // Two clusters at a time would slow each other down.
         endShared();
-        int count = cluster.nodes.size();
+        int count = cluster.founders;
         Lab lab = cluster.lab;
         boolean isUsable = false;
         try {
@@ -143,7 +154,7 @@ final class Cluster extends BrokerCluster {
                 }
                 cluster.launch(i);
             }
-            cluster.launchAdmin(IntStream.rangeClosed(1, count));
+            cluster.launchAdmin(IntStream.rangeClosed(1, cluster.nodes.size()));
             for (int i = 1; i <= count; i++) {
                 cluster.awaitUsable(i);
             }
@@ -219,7 +230,7 @@ final class Cluster extends BrokerCluster {
         environment.putIfAbsent("LEVERET_PUBLISH_DEADLINE_SECONDS", "60");
         environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
-        environment.put("LEVERET_INITIAL_MEMBERS", members());
+        environment.put("LEVERET_INITIAL_MEMBERS", members(node));
         environment.put(FIRST_AMQP_PORT, String.valueOf(own.amqp()));
         environment.put("LEVERET_METRICS_PORT", String.valueOf(own.metrics()));
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
@@ -263,9 +274,9 @@ final class Cluster extends BrokerCluster {
         run(name, command, environment);
     }
 
-    private String members() {
+    private String members(int node) {
         List<String> all = new ArrayList<>();
-        for (int i = 1; i <= nodes.size(); i++) {
+        for (int i = 1; i <= Math.max(founders, node); i++) {
             Ports each = nodes.get(i - 1);
             all.add(nodeName(i) + "=" + host(i) + ":" + each.link() + ":" + each.hazelcast() + ":" + each.raft() + ":"
                     + each.control());

@@ -133,6 +133,15 @@ final class History {
         return TimeUnit.NANOSECONDS.toMillis(Math.max(longest, to - last));
     }
 
+    /** The longest time that a publish has waited for its confirm, of those sent since then, in milliseconds. */
+    long slowestConfirmMillis(long from) {
+        return millis(published.values().stream()
+                .filter(each -> each.answer == Answer.ACK && each.sent >= from)
+                .mapToLong(each -> each.answered - each.sent)
+                .max()
+                .orElse(0));
+    }
+
     /** How many publishes were confirmed in each stretch of time of this length. */
     int[] confirms(long from, long to, long stretch) {
         int[] counts = new int[(int) ((to - from) / stretch)];

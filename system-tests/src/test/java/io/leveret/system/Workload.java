@@ -2,6 +2,7 @@ package io.leveret.system;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A publisher and a consumer on each node. They write down all that they do, and connect again after an error. */
 final class Workload implements AutoCloseable {
@@ -9,8 +10,13 @@ final class Workload implements AutoCloseable {
     private final List<LoadClient> clients = new ArrayList<>();
 
     Workload(BrokerCluster cluster, int nodes, List<String> queues, History history) {
-        for (int node = 1; node <= nodes; node++) {
-            LoadPublisher publisher = new LoadPublisher(cluster, node, "", queues, 1, history);
+        this(cluster, IntStream.rangeClosed(1, nodes).boxed().toList(), queues, 1, history);
+    }
+
+    /** @param perTurn so many messages go from each publisher to each queue, about 40 times a second */
+    Workload(BrokerCluster cluster, List<Integer> nodes, List<String> queues, int perTurn, History history) {
+        for (int node : nodes) {
+            LoadPublisher publisher = new LoadPublisher(cluster, node, "", queues, perTurn, history);
             publishers.add(publisher);
             clients.add(publisher);
             clients.add(new LoadConsumer(cluster, node, queues, history));
