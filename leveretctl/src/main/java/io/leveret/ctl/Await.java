@@ -3,6 +3,8 @@ package io.leveret.ctl;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Waits for a condition, which it checks several times a second. */
 final class Await {
@@ -22,13 +24,17 @@ final class Await {
 
     /** @return whether the condition became true in time */
     static boolean until(int seconds, BooleanSupplier condition) {
+        return result(seconds, condition::getAsBoolean, isTrue -> isTrue);
+    }
+
+    /** Repeats an attempt until its result is final, or the time is over. @return the last result */
+    static <T> T result(int seconds, Supplier<T> attempt, Predicate<T> isFinal) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                return false;
-            }
+        T result = attempt.get();
+        while (!isFinal.test(result) && System.nanoTime() <= end) {
             LockSupport.parkNanos(POLL_NANOS);
+            result = attempt.get();
         }
-        return true;
+        return result;
     }
 }

@@ -30,11 +30,8 @@ final class HealthVerbs {
             Verb.plain(
                     "check_if_node_is_quorum_critical",
                     GROUP,
-                    "Health check about quorum queues, of which there are none",
-                    call -> passed(
-                            call,
-                            "Checking if node " + call.node() + " is critical for quorum of any quorum queues ...",
-                            "Node " + call.node() + " reported no quorum queues with minimum quorum")),
+                    "Health check that exits with a non-zero code if the cluster or a queue would lose its quorum without the node",
+                    HealthVerbs::checkQuorum),
             Verb.plain(
                     "check_local_alarms",
                     GROUP,
@@ -81,7 +78,7 @@ final class HealthVerbs {
         call.tell(sentence, Texts.NODES.objectNode().put("result", "ok"));
     }
 
-    private static Answer check(Call call, String... path) {
+    static Answer check(Call call, String... path) {
         List<String> segments = new ArrayList<>(List.of("health", "checks"));
         segments.addAll(List.of(path));
         Answer answer = call.client().ask("GET", ControlClient.path(segments.toArray(String[]::new)), null);
@@ -135,14 +132,33 @@ final class HealthVerbs {
                     Texts.NODES.objectNode().put("result", "ok"));
             return;
         }
-        String queues = answer.body().path("queues").values().stream()
-                .map(queue -> queue.path("name").asString("") + " in virtual host '"
-                        + queue.path("vhost").asString("") + "'")
-                .collect(Collectors.joining("\n"));
         throw CtlFailure.error(
                 CtlFailure.UNAVAILABLE,
-                "Node " + call.node() + " reported local classic mirrored queues without online synchronised mirrors:\n"
-                        + queues);
+                "Node " + call.node() + " reported local classic mirrored queues without online synchronised mirrors:"
+                        + queueLines(answer));
+    }
+
+    private static void checkQuorum(Call call) {
+        Answer answer = check(call, "node-is-quorum-critical");
+        call.say("Checking if node " + call.node() + " is critical for quorum of any quorum queues ...");
+        if (!answer.isOk()) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, finding(answer));
+        }
+        call.tell(
+                "Node " + call.node() + " reported no quorum queues with minimum quorum",
+                Texts.NODES.objectNode().put("result", "ok"));
+    }
+
+    /** Why a check has failed, and for which queues. */
+    static String finding(Answer answer) {
+        return answer.reason() + "." + queueLines(answer);
+    }
+
+    private static String queueLines(Answer answer) {
+        return answer.body().path("queues").values().stream()
+                .map(queue -> "\n" + queue.path("name").asString("") + " in virtual host '"
+                        + queue.path("vhost").asString("") + "'")
+                .collect(Collectors.joining());
     }
 
     // ---- ports

@@ -4,8 +4,6 @@ import io.leveret.ctl.ControlClient.Answer;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
 /** The messages of one queue in a running cluster, page by page. A queue that does not exist has none. */
@@ -65,13 +63,10 @@ final class QueuePages implements Iterator<JsonNode> {
     }
 
     private Answer ask(String action, Object body) {
-        AtomicReference<Answer> last = new AtomicReference<>();
-        Await.until(Await.seconds(call, AWAIT_SECONDS), () -> {
-            Answer answer = call.client().ask("POST", ControlClient.path("backup", vhost, name, action), body);
-            last.set(answer);
-            return answer.status() != UNAVAILABLE;
-        });
-        return Objects.requireNonNull(last.get());
+        return Await.result(
+                Await.seconds(call, AWAIT_SECONDS),
+                () -> call.client().ask("POST", ControlClient.path("backup", vhost, name, action), body),
+                answer -> answer.status() != UNAVAILABLE);
     }
 
     private JsonNode accepted(Answer answer, String verb) {

@@ -1,5 +1,6 @@
 package io.leveret.ctl;
 
+import io.leveret.ctl.ControlClient.Answer;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,13 +33,19 @@ final class UpgradeVerbs {
                 Verb.plain(
                         "await_online_quorum_plus_one",
                         GROUP,
-                        "Waits for quorum queues, of which there are none",
-                        call -> await(call, "a quorum + 1 of nodes to be online for all quorum queues")),
+                        "Waits until the cluster and its queues keep their quorum without the node",
+                        call -> await(
+                                call,
+                                "a quorum + 1 of nodes to be online for all quorum queues",
+                                "node-is-quorum-critical")),
                 Verb.plain(
                         "await_online_synchronized_mirror",
                         GROUP,
                         "Waits until every mirrored queue of the node has a mirror in sync on another node",
-                        call -> await(call, "a synchronised mirror be online for all classic mirrored queues")),
+                        call -> await(
+                                call,
+                                "a synchronised mirror be online for all classic mirrored queues",
+                                "node-is-mirror-sync-critical")),
                 Verb.plain(
                         "post_upgrade",
                         GROUP,
@@ -47,9 +54,10 @@ final class UpgradeVerbs {
     }
 
     /**
-     * Waits until the node may stop without a loss for any mirrored queue. Quorum queues have nothing more to wait for.
+     * Waits until a health check passes. A fault that lasts, such as a cluster of two nodes, is only told: no later moment
+     * is better for the stop, and a script should go on to its next step.
      */
-    private static void await(Call call, String condition) {
+    private static void await(Call call, String condition, String check) {
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         boolean isSingle = call.client().get("/nodes").size() == 1;
         call.say("Will wait for " + condition + " for " + seconds + " seconds...");
@@ -62,21 +70,23 @@ final class UpgradeVerbs {
                             .put("result", "ok"));
             return;
         }
-        boolean isSafe = Await.until(
-                seconds,
-                () -> call.client()
-                        .ask("GET", "/health/checks/node-is-mirror-sync-critical", null)
-                        .isOk());
-        if (!isSafe) {
+        Answer answer = Await.result(seconds, () -> HealthVerbs.check(call, check), UpgradeVerbs::isFinal);
+        if (!isFinal(answer)) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,
-                    "After " + seconds
-                            + " seconds there are still mirrored queues without a synchronised mirror online." + " '"
-                            + call.program() + " check_if_node_is_mirror_sync_critical' lists them.");
+                    "After " + seconds + " seconds it is still not safe to stop node " + call.node() + ". "
+                            + HealthVerbs.finding(answer));
         }
-        if (call.isJson()) {
+        if (!answer.isOk()) {
+            String warning = "Warning: waiting does not help. " + HealthVerbs.finding(answer);
+            call.tell(warning, Texts.NODES.objectNode().put("message", warning).put("result", "ok"));
+        } else if (call.isJson()) {
             call.print("{\"result\":\"ok\"}");
         }
+    }
+
+    private static boolean isFinal(Answer check) {
+        return check.isOk() || check.body().path("lasting").asBoolean(false);
     }
 
     /** Whether the node is in maintenance mode. */
@@ -120,7 +130,7 @@ final class UpgradeVerbs {
     }
 
     private static void setMaintenance(Call call, String method, String path) {
-        ControlClient.Answer answer = call.client().ask(method, path, null);
+        Answer answer = call.client().ask(method, path, null);
         if (answer.isMissing()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,

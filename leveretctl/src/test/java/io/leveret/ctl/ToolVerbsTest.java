@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ToolVerbsTest extends CtlTest {
     private static final String NODE = "rabbit1@localhost";
     private static final String SAFE = "GET /health/checks/node-is-mirror-sync-critical";
+    private static final String QUORUM = "GET /health/checks/node-is-quorum-critical";
 
     /** Every command that the five tools of RabbitMQ 3.10 have. */
     private static final String ALL = """
@@ -92,6 +93,30 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run("await_online_synchronized_mirror", "-t", "9").out())
                 .isEqualTo("Will wait for a synchronised mirror be online for all classic mirrored queues for 9"
                         + " seconds...\n");
+    }
+
+    @Test
+    void aNodeThatTheQuorumNeedsMustNotStop() {
+        answers.put("GET /nodes", "200 [{},{},{}]");
+        answers.put(SAFE, "200 {\"status\":\"ok\"}");
+        answers.put(QUORUM, "503 {\"status\":\"failed\",\"reason\":\"Too few\",\"queues\":[{\"name\":\"q\",\"vhost\":\"/\"}]}");
+        assertThat(run("check_if_node_is_quorum_critical", "-q"))
+                .isEqualTo(new Run(69, "", "Error:\nToo few.\nq in virtual host '/'\n"));
+        Run late = run("await_online_quorum_plus_one", "-t", "1");
+        assertThat(late.status()).isEqualTo(69);
+        assertThat(late.err()).contains("After 1 seconds", "Too few");
+        answers.put(QUORUM, "200 {\"status\":\"ok\"}");
+        assertThat(run("check_if_node_is_quorum_critical").status()).isZero();
+        assertThat(run("await_online_quorum_plus_one", "-q")).isEqualTo(new Run(0, "", ""));
+    }
+
+    @Test
+    void nobodyWaitsForAQuorumThatCannotCome() {
+        answers.put("GET /nodes", "200 [{},{}]");
+        answers.put(QUORUM, "503 {\"status\":\"failed\",\"reason\":\"Two nodes\",\"lasting\":true}");
+        assertThat(run("check_if_node_is_quorum_critical").status()).isEqualTo(69);
+        assertThat(run("await_online_quorum_plus_one", "-q", "-t", "5"))
+                .isEqualTo(new Run(0, "Warning: waiting does not help. Two nodes.\n", ""));
     }
 
     @Test

@@ -253,6 +253,7 @@ final class Broker {
     private BrokerControl.Parts parts(BrokerEvents events) {
         return new BrokerControl.Parts(
                 store,
+                store::voters,
                 replicas,
                 journal,
                 queues,

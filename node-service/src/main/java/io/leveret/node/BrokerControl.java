@@ -43,7 +43,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the control API to the parts of a broker. */
@@ -53,6 +55,7 @@ final class BrokerControl {
     /** The parts that the control API uses. */
     record Parts(
             MetadataStore store,
+            Supplier<Set<NodeName>> voters,
             LocalReplicas replicas,
             Journal journal,
             QueueDirectory queues,
@@ -93,6 +96,7 @@ final class BrokerControl {
                 facts, parts.amqp.connections(), parts.queues, churn, parts.clock, () -> !parts.store.hasMajority());
         return new ControlScope(
                 parts.store,
+                parts.voters,
                 parts.vhosts,
                 parts.queues,
                 parts.authenticator,

@@ -159,6 +159,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 "1.2.3",
                 new BrokerControl.Parts(
                         store,
+                        store.cluster().nodes()::keySet,
                         replicas,
                         journal,
                         queues,

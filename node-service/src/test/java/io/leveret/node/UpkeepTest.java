@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -36,6 +37,7 @@ class UpkeepTest {
     private static final int MESSAGES = 600;
     private static final String MAINTENANCE = "/node/maintenance";
     private static final String CRITICAL = "/health/checks/node-is-mirror-sync-critical";
+    private static final String QUORUM = "/health/checks/node-is-quorum-critical";
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
     @TempDir
@@ -81,6 +83,12 @@ class UpkeepTest {
 
         boolean passes(String check) throws Exception {
             return send("GET", "/control" + check, "", "").statusCode() == 200;
+        }
+
+        String refusal(String check) throws Exception {
+            HttpResponse<String> answer = send("GET", "/control" + check, "", "");
+            assertThat(answer.statusCode()).isEqualTo(503);
+            return answer.body();
         }
 
         boolean isReady() throws Exception {
@@ -221,8 +229,25 @@ class UpkeepTest {
         try (Connection connection = b.connect()) {
             assertThat(connection.createChannel().messageCount("late")).isEqualTo(MESSAGES);
         }
+        await().untilAsserted(() -> assertThat(b.refusal(QUORUM)).contains("these nodes are down: [c]", "\"lasting\":false"));
         c.ask("POST", "/node/process/start_app", "");
         assertThat(c.isReady()).isTrue();
+        await().until(() -> b.passes(QUORUM));
+    }
+
+    @Test
+    void aNodeIsCriticalForQueuesThatNeedItsCopy() throws Exception {
+        a.ask("PUT", "/queues/%2F/three", "{'durable':true,'arguments':{'x-queue-type':'quorum'}}");
+        await().until(() -> a.passes(QUORUM));
+        a.ask("PUT", "/queues/%2F/two", "{'durable':true,'arguments':{'x-queue-type':'quorum','x-quorum-initial-group-size':2}}");
+        a.ask("PUT", "/policies/%2F/strict", "{'pattern':'^strict','definition':{'ha-mode':'all','ha-min-in-sync':3}}");
+        a.ask("PUT", "/queues/%2F/strict", "{'durable':true}");
+        await().untilAsserted(() -> assertThat(a.refusal(QUORUM))
+                .contains("\"two\"", "\"strict\"", "\"lasting\":true")
+                .doesNotContain("three"));
+        for (String queue : List.of("three", "two", "strict")) {
+            a.ask("DELETE", "/queues/%2F/" + queue, "");
+        }
     }
 
     @Test

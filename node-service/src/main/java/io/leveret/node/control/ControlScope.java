@@ -19,12 +19,15 @@ import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.shovel.ShovelDefinition;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
  * The parts of the running broker that the control API uses.
  *
+ * @param voters the nodes that count for the majority now
  * @param bridges the shovels and other bridges of this node
  * @param staticShovels from the configuration of this node
  * @param version the version of the product
@@ -33,6 +36,7 @@ import java.util.function.ToLongFunction;
  */
 public record ControlScope(
         MetadataStore store,
+        Supplier<Set<NodeName>> voters,
         VirtualHosts vhosts,
         QueueDirectory queues,
         Authenticator authenticator,

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.ClusterView.Selection;
 import io.leveret.node.metrics.NodeReport;
@@ -43,7 +44,7 @@ final class HealthResource {
                 .add("GET", "health/checks/protocol-listener/{}", this::protocol)
                 .add("GET", "health/checks/virtual-hosts", request -> ok())
                 .add("GET", "health/checks/node-is-mirror-sync-critical", request -> mirrorSyncCritical())
-                .add("GET", "health/checks/node-is-quorum-critical", request -> ok());
+                .add("GET", "health/checks/node-is-quorum-critical", request -> quorumCritical());
     }
 
     private String localName() {
@@ -194,6 +195,26 @@ final class HealthResource {
                         "There are classic mirrored queues without online synchronised mirrors",
                         "queues",
                         critical));
+    }
+
+    private Answer quorumCritical() {
+        ClusterImage image = resources.cluster().image();
+        MetadataStore store = resources.scope().store();
+        ControlScope.Planner planner = resources.scope().planner();
+        QuorumRisk risk = store.hasMajority()
+                ? QuorumRisk.ofStop(
+                        store.localNode(),
+                        resources.scope().voters().get(),
+                        image,
+                        queue -> planner.target(image, queue))
+                : QuorumRisk.PAUSED;
+        if (risk == null) {
+            return ok();
+        }
+        List<Map<String, String>> queues =
+                risk.queues().stream().map(HealthResource::named).toList();
+        return failed(
+                Map.of("status", "failed", "reason", risk.reason(), "queues", queues, "lasting", risk.isLasting()));
     }
 
     private static Map<String, String> named(QueuePlacement placement) {

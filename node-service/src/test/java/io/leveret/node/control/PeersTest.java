@@ -135,6 +135,7 @@ class PeersTest {
                 null,
                 null,
                 null,
+                null,
                 figures(),
                 null,
                 null,

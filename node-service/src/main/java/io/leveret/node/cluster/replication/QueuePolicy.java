@@ -11,11 +11,9 @@ import org.jspecify.annotations.Nullable;
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy) {
     /** @param nodes the number of nodes in the cluster */
     static QueuePolicy of(QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int nodes) {
-        // A smaller cluster has fewer copies of a quorum queue, and needs more than half of those.
-        int neededMax = definition.isQuorum() ? nodes / 2 + 1 : Integer.MAX_VALUE;
         return new QueuePolicy(
                 QueueSettings.of(definition.arguments(), policy.definition()),
-                leaderSettings(policy.mirroring(), settings, neededMax),
+                leaderSettings(definition, policy.mirroring(), settings, nodes),
                 isLazy(definition, policy));
     }
 
@@ -25,14 +23,14 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
     }
 
     private static LeaderSettings leaderSettings(
-            @Nullable MirroringPolicy mirroring, ReplicationSettings settings, int neededMax) {
+            QueueDefinition definition, @Nullable MirroringPolicy mirroring, ReplicationSettings settings, int nodes) {
         LeaderSettings otherwise = LeaderSettings.DEFAULT;
         if (mirroring == null) {
             return new LeaderSettings(
                     1, true, otherwise.syncBatchMessages(), otherwise.syncBatchBytes(), settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
-                Math.min(mirroring.minInSync(), neededMax),
+                mirroring.neededInSync(definition, nodes),
                 mirroring.isSyncAutomatic(),
                 mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : otherwise.syncBatchMessages(),
                 otherwise.syncBatchBytes(),
