@@ -84,20 +84,34 @@ final class BackupFolder {
         String lines = sums.entrySet().stream()
                 .map(each -> each.getValue() + GAP + each.getKey() + "\n")
                 .collect(Collectors.joining());
-        try (FileChannel file = newFile(SUMS);
-                FileChannel directory = FileChannel.open(folder)) {
+        try (FileChannel file = newFile(SUMS)) {
             Channels.newOutputStream(file).write(lines.getBytes(StandardCharsets.UTF_8));
             file.force(true);
-            directory.force(true);
+        }
+        // Windows cannot open a folder.
+        if (isPosix()) {
+            try (FileChannel directory = FileChannel.open(folder)) {
+                directory.force(true);
+            }
         }
     }
 
-    /** Only the owner may read the files, because they have messages, hashes of passwords and the URIs of shovels. */
+    /**
+     * Only the owner may read the files, because they have messages, hashes of passwords and the URIs of shovels. On
+     * Windows they inherit the rights of the folder.
+     */
     private FileChannel newFile(String name) throws IOException {
-        return FileChannel.open(
-                folder.resolve(name),
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        return isPosix()
+                ? FileChannel.open(
+                        folder.resolve(name),
+                        options,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                : FileChannel.open(folder.resolve(name), options);
+    }
+
+    private boolean isPosix() {
+        return folder.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     /** Checks every file. The command fails unless the backup is whole. */

@@ -3,8 +3,12 @@ package io.leveret.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +90,26 @@ class UpkeepVerbsTest extends CtlTest {
         assertThat(run("backup", folder.toString()).err()).contains("queue 'q' in vhost '/': its leader changed");
         assertThat(restore().err()).contains("it was not finished");
         assertThat(run("backup", folder.toString()).err()).contains("is not empty");
+    }
+
+    @Test
+    void onlyTheOwnerMayReadABackup() throws IOException {
+        backup();
+        assertThat(Files.getPosixFilePermissions(folder.resolve(BackupFolder.DEFINITIONS)))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    /** Like Windows, a zip file has no POSIX permissions, and cannot open a folder. */
+    @Test
+    void aBackupNeedsNoPosix() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("a.zip"), Map.of("create", "true"))) {
+            BackupFolder backup = new BackupFolder(zip.getPath("monday"));
+            backup.create();
+            backup.write(BackupFolder.DEFINITIONS, List.of(Map.of()).iterator());
+            backup.finish(List.of());
+            assertThat(new BackupFolder(zip.getPath("monday")).verify().queues())
+                    .isEmpty();
+        }
     }
 
     @Test
