@@ -33,6 +33,15 @@ final class PluginVerbs {
                         0,
                         1,
                         PluginVerbs::list),
+                new Verb(
+                        "directories",
+                        GROUP,
+                        "Says that there are no plugin directories",
+                        "[--offline | --online]",
+                        List.of("--offline", "--online"),
+                        0,
+                        0,
+                        PluginVerbs::directories),
                 several("enable", "Enables one or more plugins", 0, PluginVerbs::enable),
                 several("disable", "Disables one or more plugins", 0, PluginVerbs::disable),
                 several("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::enable),
@@ -72,6 +81,22 @@ final class PluginVerbs {
         int width = names.stream().mapToInt(String::length).max().orElse(0);
         names.forEach(
                 name -> call.print("[E*] " + name + " ".repeat(width - name.length() + 1) + version.asString("")));
+    }
+
+    private static void directories(Call call) {
+        if (call.isJson()) {
+            call.print(Texts.NODES
+                    .objectNode()
+                    .putNull("plugins_dir")
+                    .putNull("plugins_expand_dir")
+                    .putNull("enabled_plugins_file"));
+            return;
+        }
+        call.say("Listing plugin directories used by node " + call.node());
+        call.print("Plugin archives directory: (none)");
+        call.print("Plugin expansion directory: (none)");
+        call.print("Enabled plugins file: (none)");
+        call.say("The plugins are part of Leveret, and always enabled.");
     }
 
     private static boolean isLike(String name, String pattern) {

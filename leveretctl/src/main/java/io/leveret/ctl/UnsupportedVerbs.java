@@ -19,13 +19,25 @@ final class UnsupportedVerbs {
     static List<Verb> all() {
         List<Verb> verbs = new ArrayList<>();
         add(verbs, ERLANG, "eval", "eval_file", "exec", "remote_shell");
-        add(verbs, SECRETS, "encode", "decode", "list_ciphers", "list_hashes");
+        add(verbs, SECRETS, "encode", "decode");
         add(verbs, MEMBERS, "add_member", "delete_member", "grow", "shrink");
         add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");
         add(verbs, "Leveret has no streams", "stream_status");
         add(verbs, "Leveret has no tables of Mnesia. 'export_definitions' shows what is declared", "schema_info");
-        add(verbs, "Leveret has no plugin folders, because its plugins are part of it", "directories");
         return List.copyOf(verbs);
+    }
+
+    /** Commands that list what {@code encode} and {@code decode} can use, which is nothing. */
+    static List<Verb> algorithms() {
+        return List.of(noAlgorithms("list_ciphers", "ciphers"), noAlgorithms("list_hashes", "hash algorithms"));
+    }
+
+    private static Verb noAlgorithms(String name, String kind) {
+        String summary = "Lists the " + kind + " of 'encode' and 'decode': there are none";
+        return Verb.plain(name, "Configuration and Environment", summary, call -> {
+            call.say("Listing supported " + kind + " ...");
+            call.print("[]");
+        });
     }
 
     private static void add(List<Verb> verbs, String reason, String... names) {

@@ -39,6 +39,7 @@ final class Verbs {
                     PolicyVerbs.all(),
                     VhostVerbs.all(),
                     NodeVerbs.settings(),
+                    UnsupportedVerbs.algorithms(),
                     DefinitionVerbs.all(),
                     BackupVerbs.all(),
                     FeatureVerbs.all(),

@@ -63,6 +63,14 @@ class ToolVerbsTest extends CtlTest {
     }
 
     @Test
+    void aListOfWhatLeveretLacksIsEmpty() {
+        assertThat(run("list_hashes")).isEqualTo(new Run(0, "Listing supported hash algorithms ...\n[]\n", ""));
+        assertThat(run("list_ciphers", "-q")).isEqualTo(new Run(0, "[]\n", ""));
+        assertThat(run("directories", "--offline").out()).contains("Plugin archives directory: (none)\n");
+        assertThat(run("directories", "--formatter", "json").out()).contains("\"plugins_dir\":null");
+    }
+
+    @Test
     void pluginsOfLeveretAreAlwaysEnabled() {
         answers.put("GET /overview", "200 {\"rabbitmq_version\":\"3.10.8\"}");
         assertThat(run("list", "-E", "-m", "-q", "management$").out()).isEqualTo("""
@@ -99,7 +107,9 @@ class ToolVerbsTest extends CtlTest {
     void aNodeThatTheQuorumNeedsMustNotStop() {
         answers.put("GET /nodes", "200 [{},{},{}]");
         answers.put(SAFE, "200 {\"status\":\"ok\"}");
-        answers.put(QUORUM, "503 {\"status\":\"failed\",\"reason\":\"Too few\",\"queues\":[{\"name\":\"q\",\"vhost\":\"/\"}]}");
+        answers.put(
+                QUORUM,
+                "503 {\"status\":\"failed\",\"reason\":\"Too few\",\"queues\":[{\"name\":\"q\",\"vhost\":\"/\"}]}");
         assertThat(run("check_if_node_is_quorum_critical", "-q"))
                 .isEqualTo(new Run(69, "", "Error:\nToo few.\nq in virtual host '/'\n"));
         Run late = run("await_online_quorum_plus_one", "-t", "1");
