@@ -229,7 +229,8 @@ class UpkeepTest {
         try (Connection connection = b.connect()) {
             assertThat(connection.createChannel().messageCount("late")).isEqualTo(MESSAGES);
         }
-        await().untilAsserted(() -> assertThat(b.refusal(QUORUM)).contains("these nodes are down: [c]", "\"lasting\":false"));
+        await().untilAsserted(
+                        () -> assertThat(b.refusal(QUORUM)).contains("these nodes are down: [c]", "\"lasting\":false"));
         c.ask("POST", "/node/process/start_app", "");
         assertThat(c.isReady()).isTrue();
         await().until(() -> b.passes(QUORUM));
@@ -239,7 +240,10 @@ class UpkeepTest {
     void aNodeIsCriticalForQueuesThatNeedItsCopy() throws Exception {
         a.ask("PUT", "/queues/%2F/three", "{'durable':true,'arguments':{'x-queue-type':'quorum'}}");
         await().until(() -> a.passes(QUORUM));
-        a.ask("PUT", "/queues/%2F/two", "{'durable':true,'arguments':{'x-queue-type':'quorum','x-quorum-initial-group-size':2}}");
+        a.ask(
+                "PUT",
+                "/queues/%2F/two",
+                "{'durable':true,'arguments':{'x-queue-type':'quorum','x-quorum-initial-group-size':2}}");
         a.ask("PUT", "/policies/%2F/strict", "{'pattern':'^strict','definition':{'ha-mode':'all','ha-min-in-sync':3}}");
         a.ask("PUT", "/queues/%2F/strict", "{'durable':true}");
         await().untilAsserted(() -> assertThat(a.refusal(QUORUM))
@@ -262,6 +266,21 @@ class UpkeepTest {
                 channel.basicPublish("", "ha.busy2", null, new byte[0]);
                 return asked.isDone() && !leader("ha.busy1").equals(leader("ha.busy2"));
             });
+        }
+    }
+
+    @Test
+    void aMessageThatNoRestoreCouldSendIsRefusedAndNotSkipped() throws Exception {
+        try (Connection connection = a.connect()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("huge", false, false, false, null);
+            channel.confirmSelect();
+            channel.basicPublish("", "huge", null, new byte[33 << 20]);
+            channel.waitForConfirmsOrDie();
+            HttpResponse<String> answer = b.send("POST", "/control/backup/%2F/huge/read", "", "");
+            assertThat(answer.statusCode()).isEqualTo(400);
+            assertThat(answer.body()).contains("up to 33554432 can be copied. Let a consumer take it first");
+            channel.queueDelete("huge");
         }
     }
 

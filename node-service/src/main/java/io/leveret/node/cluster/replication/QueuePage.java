@@ -63,8 +63,9 @@ public record QueuePage(List<Message> messages, @Nullable Cursor next) {
                 break;
             }
             if (each.bytes() > MESSAGE_BYTES_MAX) {
-                throw new QueueUnavailableException("it has a message of " + each.bytes()
-                        + " bytes, and a backup takes " + MESSAGE_BYTES_MAX + " at most");
+                throw new QueueUnavailableException(
+                        "it has a message of " + each.bytes() + " bytes, and only those up to " + MESSAGE_BYTES_MAX
+                                + " can be copied. Let a consumer take it first");
             }
             wanted.add(each);
         }
