@@ -12,4 +12,14 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The command line runs this code. Java would otherwise link each "+" of texts at its first use. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration><compilerArgument>-XDstringConcat=inline</compilerArgument></configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

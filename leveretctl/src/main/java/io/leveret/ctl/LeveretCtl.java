@@ -31,6 +31,7 @@ public final class LeveretCtl {
 
     /** Runs one command and ends the process with its status. */
     public static void main(String[] arguments) {
+        SecurityProviders.preferHmac();
         PrintStream out = stream(FileDescriptor.out);
         PrintStream err = stream(FileDescriptor.err);
         int status = new LeveretCtl(System.getenv(), out, err).run(arguments);

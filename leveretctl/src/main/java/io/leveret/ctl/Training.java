@@ -39,10 +39,11 @@ public final class Training {
 
     /** Takes no arguments. */
     public static void main(String[] arguments) throws IOException {
+        SecurityProviders.preferHmac();
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         node.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, 0);
+            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, ANSWER.length);
             exchange.getResponseBody().write(ANSWER);
             exchange.close();
         });
