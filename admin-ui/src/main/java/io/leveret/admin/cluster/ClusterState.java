@@ -23,6 +23,7 @@ public final class ClusterState {
     private final List<String> down;
     private final List<String> paused;
     private final List<String> alarmed;
+    private final Map<String, String> shortNames;
     private final boolean hasMajority;
     private final int brokers;
 
@@ -33,6 +34,7 @@ public final class ClusterState {
         this.down = names(nodes, node -> !node.isRunning());
         this.paused = names(nodes, node -> node.isRunning() && !serves(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
+        this.shortNames = ShortNames.of(names(nodes, node -> true));
         this.brokers = names(nodes, node -> !"witness".equals(node.role())).size();
         // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
         this.hasMajority = names(nodes, ClusterState::serves).size() * 2 > nodes.size()
@@ -42,6 +44,11 @@ public final class ClusterState {
     /** All nodes, running or not. */
     public List<NodeView> nodes() {
         return nodes;
+    }
+
+    /** A node's name for narrow columns, which no other node shares. A name that is not a member's stays whole. */
+    public String shortName(String node) {
+        return shortNames.getOrDefault(node, node);
     }
 
     /** The nodes that do not answer. The metadata may still record them as live. */

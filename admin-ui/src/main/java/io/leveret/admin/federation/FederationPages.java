@@ -43,7 +43,7 @@ class FederationPages {
                 "rows",
                 queries.list(ControlPath.of("federation-links"), FederationLinkView.class).stream()
                         .filter(each -> frame.shows(each.vhost()))
-                        .map(LinkRow::new)
+                        .map(each -> new LinkRow(each, frame.cluster()))
                         .toList());
         model.addAttribute(
                 "upstreams",

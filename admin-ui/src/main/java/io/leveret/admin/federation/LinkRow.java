@@ -1,11 +1,12 @@
 package io.leveret.admin.federation;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.Pill;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.FederationLinkView;
 
 /** A link as the list shows it. */
-public record LinkRow(FederationLinkView link) {
+public record LinkRow(FederationLinkView link, ClusterState cluster) {
     /** {@code exchange orders} */
     public String here() {
         return link.queue() != null ? "queue " + link.queue() : "exchange " + link.exchange();
@@ -34,6 +35,7 @@ public record LinkRow(FederationLinkView link) {
     }
 
     public String node() {
-        return Words.shortNode(link.node());
+        String node = link.node();
+        return node == null ? Words.UNKNOWN : cluster.shortName(node);
     }
 }

@@ -18,7 +18,6 @@ import io.leveret.admin.web.Page;
 import io.leveret.admin.web.PageQuery;
 import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TableList;
-import io.leveret.admin.web.Words;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.PastView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -66,7 +65,7 @@ class ClusterPage {
         model.addAttribute("nodes", nodes.stream().map(NodeRow::new).toList());
         model.addAttribute(
                 "nodeNames",
-                nodes.stream().map(node -> Words.shortNode(node.name())).toList());
+                nodes.stream().map(node -> frame.cluster().shortName(node.name())).toList());
         return "cluster/page";
     }
 
@@ -136,7 +135,7 @@ class ClusterPage {
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
         model.addAttribute("dead", node.isRunning() ? List.of() : dead(name, frame));
-        model.addAttribute("alarms", Alarms.of(List.of(node)));
+        model.addAttribute("alarms", Alarms.ofNode(node, frame.cluster()));
         model.addAttribute("detail", new NodeDetail(node));
         model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.NODE, "", name));
         return "node/page";

@@ -21,8 +21,9 @@ public record DeadNode(String name, String since, String held) {
                 .toList();
     }
 
-    public String shortName() {
-        return Words.shortNode(name);
+    /** The name by which {@code bin/leveret} knows the node. */
+    public String localName() {
+        return name.split("@", 2)[0];
     }
 
     public String host() {

@@ -7,15 +7,11 @@ import java.util.List;
 import java.util.Locale;
 
 /** A row of "What is safe": the loss of one node, in numbers, words and a bar. */
-public record LossRow(NodeLoss loss) {
+public record LossRow(NodeLoss loss, String shortNode) {
     private static final double WHOLE = 100.0;
 
     public String node() {
         return loss.node();
-    }
-
-    public String shortNode() {
-        return Words.shortNode(loss.node());
     }
 
     public String rowClass() {
@@ -27,7 +23,7 @@ public record LossRow(NodeLoss loss) {
 
     /** "If rabbit2 is lost: 0 queues unavailable, 2 would lose unsynced messages (182,688 in all)." */
     public String sentence() {
-        String start = "If " + shortNode() + " is lost: ";
+        String start = "If " + shortNode + " is lost: ";
         if (loss.isHarmless()) {
             return start + "0 queues unavailable, nothing lost.";
         }

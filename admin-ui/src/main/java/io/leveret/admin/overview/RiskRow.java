@@ -52,7 +52,7 @@ public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
         return safety.replicas().stream()
                 .filter(replica -> replica.node().equals(node.name()))
                 .findFirst()
-                .map(replica -> CopyMark.of(replica, clock))
+                .map(replica -> CopyMark.of(replica, safety.cluster(), clock))
                 .map(mark -> new Cell(mark.kind(), mark.kind().equals("leader") ? "leads" : words.apply(mark)))
                 .orElse(new Cell("none", "no copy"));
     }

@@ -70,7 +70,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         });
         List<LossRow> losses = cluster.nodes().stream()
                 .filter(node -> cluster.hasSpareNode() && node.isRunning() && !"witness".equals(node.role()))
-                .map(node -> new LossRow(NodeLoss.of(node.name(), queues)))
+                .map(node -> new LossRow(NodeLoss.of(node.name(), queues), cluster.shortName(node.name())))
                 .toList();
         boolean isUrgent = !cluster.isWell()
                 || groups.stream().anyMatch(group -> group.reason().verdict() != QueueSafety.Verdict.ONE_COPY);

@@ -6,6 +6,7 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.history.PolicyVersion;
+import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.Json;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Question;
@@ -42,14 +43,14 @@ final class PolicyDeletion {
         }
     }
 
-    void delete(Target target, Map<String, String> fields, RedirectAttributes flash) {
+    void delete(Target target, Map<String, String> fields, Frame frame, RedirectAttributes flash) {
         PolicyView policy = queries.get(target.path(), PolicyView.class);
         if (!Question.isConfirmed(fields)) {
             PolicyPreview effects = preview(() -> queries.get(target.path().plus("deletion"), PolicyPreview.class));
             String lost =
                     "Its settings end" + (effects == null ? "" : " for " + Words.count(effects.applied(), "queue"))
                             + ": " + settings(policy) + ".";
-            question("Delete", target, lost, effects).askUnlessConfirmed(fields);
+            question("Delete", target, lost, effects, frame).askUnlessConfirmed(fields);
         }
         commands.apply(Mutation.delete(target.kind(), target.vhost(), target.name(), target.path()));
         done(target, "is deleted", flash);
@@ -58,7 +59,7 @@ final class PolicyDeletion {
     }
 
     /** Takes one click, unless it replaces a present version or loses something. */
-    void restore(Target target, Map<String, String> fields, RedirectAttributes flash) {
+    void restore(Target target, Map<String, String> fields, Frame frame, RedirectAttributes flash) {
         if (!(Json.parse(fields.getOrDefault("version", "")) instanceof ObjectNode version)) {
             flash.addFlashAttribute("refused", "The form has no earlier version of the policy. Take one from History.");
             return;
@@ -74,7 +75,7 @@ final class PolicyDeletion {
                 String lost = present == null
                         ? "The policy would apply again."
                         : "The present version would be replaced: " + settings(present) + ".";
-                question("Restore", target, lost, effects).askUnlessConfirmed(fields);
+                question("Restore", target, lost, effects, frame).askUnlessConfirmed(fields);
             }
         }
         commands.apply(Mutation.put(target.kind(), target.vhost(), target.name(), target.path(), version));
@@ -90,7 +91,7 @@ final class PolicyDeletion {
         }
     }
 
-    private static Question question(String verb, Target target, String first, @Nullable PolicyPreview effects) {
+    private static Question question(String verb, Target target, String first, @Nullable PolicyPreview effects, Frame frame) {
         String title = verb + " " + target.words() + "?";
         String button = verb + " " + target.kind();
         String back = "/" + target.page();
@@ -105,7 +106,7 @@ final class PolicyDeletion {
                                 + " would be dropped. The leaders keep their messages. "
                                 + "Mirrors that come back later start empty, and must be synchronised.");
         Preview.losses(effects).forEach(loss -> consequences.add(loss + "."));
-        return new Question(title, consequences, Preview.queues(effects), button + Preview.costs(effects), back);
+        return new Question(title, consequences, Preview.queues(effects, frame.cluster()), button + Preview.costs(effects), back);
     }
 
     private static String settings(PolicyView policy) {

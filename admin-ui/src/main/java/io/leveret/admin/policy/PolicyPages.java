@@ -77,7 +77,7 @@ class PolicyPages {
             NoAccessException.unlessVisible(frame.user(), in);
             form = PolicyForm.of(queries.get(ControlPath.of(path, in, edit), PolicyView.class));
         }
-        return page(new Shown(path, form, preview(path, form)), frame, request, model);
+        return page(new Shown(path, form, preview(path, form, frame)), frame, request, model);
     }
 
     @PostMapping("/" + KINDS)
@@ -92,11 +92,11 @@ class PolicyPages {
         PolicyForm form = PolicyForm.of(fields);
         unlessAllowed(path, frame.user(), form.vhost());
         if (fields.containsKey("delete")) {
-            deletion.delete(target(path, form, fields.getOrDefault("delete", "")), fields, flash);
+            deletion.delete(target(path, form, fields.getOrDefault("delete", "")), fields, frame, flash);
             return "redirect:/" + path;
         }
         if (fields.containsKey("restore")) {
-            deletion.restore(target(path, form, fields.getOrDefault("restore", "")), fields, flash);
+            deletion.restore(target(path, form, fields.getOrDefault("restore", "")), fields, frame, flash);
             return "redirect:/" + path;
         }
         if (fields.containsKey("add")) {
@@ -107,7 +107,7 @@ class PolicyPages {
         }
         String wanted = fields.getOrDefault("do", "");
         if (!wanted.equals("save") && !wanted.equals("confirm")) {
-            return page(new Shown(path, form, preview(path, form)), frame, request, model);
+            return page(new Shown(path, form, preview(path, form, frame)), frame, request, model);
         }
         return save(path, form, wanted.equals("confirm"), frame, request, model, flash);
     }
@@ -126,7 +126,7 @@ class PolicyPages {
             return page(
                     new Shown(path, form, Preview.note("Correct the form to see a preview.")), frame, request, model);
         }
-        Preview preview = preview(path, form);
+        Preview preview = preview(path, form, frame);
         if (preview.isFelt() && !isConfirmed) {
             model.addAttribute("confirm", preview.confirmation());
             return page(new Shown(path, form, preview), frame, request, model);
@@ -169,7 +169,7 @@ class PolicyPages {
         return VIEW;
     }
 
-    private Preview preview(String path, PolicyForm form) {
+    private Preview preview(String path, PolicyForm form, Frame frame) {
         if (form.isUntouched()) {
             return Preview.note("Fill in the form to see a preview.");
         }
@@ -181,7 +181,7 @@ class PolicyPages {
         question.put("vhost", form.vhost());
         question.put("name", form.name());
         try {
-            return Preview.of(queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class), form.name());
+            return Preview.of(queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class), form.name(), frame.cluster());
         } catch (BrokerRefusedException refused) {
             return Preview.note(
                     "No preview: " + Refusals.inWords(refused.error().reason()));

@@ -1,5 +1,6 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.Pill;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.PolicyPreview;
@@ -25,7 +26,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         return new Preview(List.of(), List.of(), List.of(), note, "");
     }
 
-    static Preview of(PolicyPreview preview, String name) {
+    static Preview of(PolicyPreview preview, String name, ClusterState cluster) {
         List<Line> lines = new ArrayList<>();
         String applied = preview.applied() == preview.matched()
                 ? "it would apply to all"
@@ -42,7 +43,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                 Words.number(preview.mirrorsDropped()),
                 (preview.mirrorsDropped() == 1 ? "mirror is" : "mirrors are")
                         + " dropped, after the new ones are in sync"));
-        return new Preview(lines, pills(preview, name), queues(preview), "", confirmation(preview));
+        return new Preview(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
     }
 
     /** Whether saving moves leaders, copies much or drops something, so that the page asks for a confirmation. */
@@ -78,22 +79,22 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         return losses;
     }
 
-    static List<String> queues(PolicyPreview preview) {
+    static List<String> queues(PolicyPreview preview, ClusterState cluster) {
         List<String> queues = new ArrayList<>();
         preview.queues().stream()
                 .limit(QUEUES_SHOWN)
                 .forEach(change ->
-                        queues.add(change.name() + ": " + nodes(change.before()) + " → " + nodes(change.after())));
+                        queues.add(change.name() + ": " + nodes(change.before(), cluster) + " → " + nodes(change.after(), cluster)));
         if (preview.queues().size() > QUEUES_SHOWN) {
             queues.add("… and more");
         }
         return queues;
     }
 
-    private static String nodes(List<String> nodes) {
+    private static String nodes(List<String> nodes, ClusterState cluster) {
         return nodes.isEmpty()
                 ? "nowhere"
-                : String.join(" + ", nodes.stream().map(Words::shortNode).toList());
+                : String.join(" + ", nodes.stream().map(cluster::shortName).toList());
     }
 
     private static String confirmation(PolicyPreview preview) {

@@ -2,6 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.ColumnChoice;
@@ -92,7 +93,7 @@ class QueuePages {
                 page.withRows(shown.stream()
                         .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                         .toList()));
-        model.addAttribute("quick", quick(groups, request));
+        model.addAttribute("quick", quick(groups, frame.cluster(), request));
         model.addAttribute(
                 "nodeNames",
                 frame.cluster().nodes().stream()
@@ -137,7 +138,7 @@ class QueuePages {
         return "redirect:/queues";
     }
 
-    private static List<Quick> quick(List<QueueSafety> groups, HttpServletRequest request) {
+    private static List<Quick> quick(List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
         List<Quick> quick = new ArrayList<>();
         String now = PageQuery.text(PageQuery.of(request).without("sort dir page page_size"));
         quick.add(new Quick(
@@ -166,7 +167,7 @@ class QueuePages {
         Map<String, Long> leaders = new TreeMap<>();
         groups.forEach(group -> leaders.merge(String.valueOf(group.queue().leader()), (long) group.count(), Long::sum));
         leaders.forEach((node, count) -> quick.add(new Quick(
-                new Pill("leader", Words.shortNode(node) + " leads " + Words.number(count), node),
+                new Pill("leader", cluster.shortName(node) + " leads " + Words.number(count), node),
                 "?leader=" + Paths.encoded(node),
                 now.equals("leader=" + Paths.encoded(node)))));
         return quick;

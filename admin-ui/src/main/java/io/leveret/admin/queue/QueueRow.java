@@ -100,18 +100,18 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     public @Nullable CopyMark leader() {
         ReplicaView leader = safety.leader();
-        return leader == null ? null : CopyMark.of(leader, clock);
+        return leader == null ? null : CopyMark.of(leader, safety.cluster(), clock);
     }
 
     public List<CopyMark> mirrors() {
         return safety.mirrors().stream()
-                .map(mirror -> CopyMark.of(mirror, clock))
+                .map(mirror -> CopyMark.of(mirror, safety.cluster(), clock))
                 .toList();
     }
 
     public List<CopyMark> copies() {
         return safety.replicas().stream()
-                .map(replica -> CopyMark.of(replica, clock))
+                .map(replica -> CopyMark.of(replica, safety.cluster(), clock))
                 .toList();
     }
 
@@ -130,7 +130,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     private String withoutLeader() {
         String leader = Objects.requireNonNullElse(queue().leader(), "");
-        String node = Words.shortNode(leader);
+        String node = safety.cluster().shortName(leader);
         return switch (safety.effectOfLosing(leader)) {
             case LOSES_MESSAGES ->
                 safety.messagesAtRisk() == null

@@ -1,5 +1,6 @@
 package io.leveret.admin.safety;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.view.ReplicaView;
 import java.time.Clock;
 import java.time.Duration;
@@ -12,30 +13,26 @@ import java.util.Objects;
  * @param kind the CSS class
  * @param words the state without the node's name: "in sync", "syncing 42 %", "lagging 1,204", "down 12 min"
  */
-public record CopyMark(ReplicaView replica, String kind, String words) {
+public record CopyMark(ReplicaView replica, String shortNode, String kind, String words) {
 
-    public static CopyMark of(ReplicaView replica, Clock clock) {
+    public static CopyMark of(ReplicaView replica, ClusterState cluster, Clock clock) {
+        String node = cluster.shortName(replica.node());
         return switch (replica.state()) {
-            case ReplicaView.State.LEADER -> new CopyMark(replica, "leader", "leader");
-            case ReplicaView.State.IN_SYNC -> new CopyMark(replica, "ok", "in sync");
-            case ReplicaView.State.SYNCING -> new CopyMark(replica, "busy", "syncing" + percent(replica, " "));
-            case ReplicaView.State.PAUSED -> new CopyMark(replica, "busy", "paused" + percent(replica, " at "));
-            case ReplicaView.State.LAGGING -> new CopyMark(replica, "warn", "lagging" + behind(replica));
-            case ReplicaView.State.NOT_SYNCHRONISED -> new CopyMark(replica, "warn", "not synchronised");
-            case ReplicaView.State.DOWN -> new CopyMark(replica, "bad", "down" + since(replica, clock));
-            case ReplicaView.State.BROKEN -> new CopyMark(replica, "bad", "broken");
-            case QueueSafety.NODE_PAUSED -> new CopyMark(replica, "bad", "paused");
-            default -> new CopyMark(replica, "", replica.state());
+            case ReplicaView.State.LEADER -> new CopyMark(replica, node, "leader", "leader");
+            case ReplicaView.State.IN_SYNC -> new CopyMark(replica, node, "ok", "in sync");
+            case ReplicaView.State.SYNCING -> new CopyMark(replica, node, "busy", "syncing" + percent(replica, " "));
+            case ReplicaView.State.PAUSED -> new CopyMark(replica, node, "busy", "paused" + percent(replica, " at "));
+            case ReplicaView.State.LAGGING -> new CopyMark(replica, node, "warn", "lagging" + behind(replica));
+            case ReplicaView.State.NOT_SYNCHRONISED -> new CopyMark(replica, node, "warn", "not synchronised");
+            case ReplicaView.State.DOWN -> new CopyMark(replica, node, "bad", "down" + since(replica, clock));
+            case ReplicaView.State.BROKEN -> new CopyMark(replica, node, "bad", "broken");
+            case QueueSafety.NODE_PAUSED -> new CopyMark(replica, node, "bad", "paused");
+            default -> new CopyMark(replica, node, "", replica.state());
         };
     }
 
     public String node() {
         return replica.node();
-    }
-
-    public String shortNode() {
-        int at = replica.node().indexOf('@');
-        return at > 0 ? replica.node().substring(0, at) : replica.node();
     }
 
     /** The text after the node's name. A mirror in sync has none. */

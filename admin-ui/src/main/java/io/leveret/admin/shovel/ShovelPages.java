@@ -54,7 +54,7 @@ class ShovelPages {
                 "rows",
                 queries.list(ControlPath.of("shovels"), ShovelView.class).stream()
                         .filter(each -> frame.shows(each.vhost()))
-                        .map(ShovelRow::new)
+                        .map(each -> new ShovelRow(each, frame.cluster()))
                         .toList());
         return "shovel/list";
     }

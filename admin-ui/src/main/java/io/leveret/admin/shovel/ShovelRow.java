@@ -1,12 +1,13 @@
 package io.leveret.admin.shovel;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.Pill;
 import io.leveret.admin.web.Words;
 import io.leveret.model.view.ShovelView;
 import org.jspecify.annotations.Nullable;
 
 /** A shovel as the list shows it. */
-public record ShovelRow(ShovelView shovel) {
+public record ShovelRow(ShovelView shovel, ClusterState cluster) {
     /** {@code queue orders, amqp://} */
     public String source() {
         return end(shovel.sourceQueue(), shovel.sourceExchange(), shovel.sourceUri());
@@ -62,6 +63,7 @@ public record ShovelRow(ShovelView shovel) {
     }
 
     public String node() {
-        return Words.shortNode(shovel.node());
+        String node = shovel.node();
+        return node == null ? Words.UNKNOWN : cluster.shortName(node);
     }
 }

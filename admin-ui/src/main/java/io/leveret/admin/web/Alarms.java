@@ -22,7 +22,7 @@ public final class Alarms {
     /** The banners of the cluster. Without a majority one banner stands for all paused nodes. */
     public static List<Banner> of(ClusterState cluster) {
         if (cluster.hasMajority()) {
-            return of(cluster.nodes());
+            return of(cluster.nodes(), cluster, true);
         }
         List<Banner> banners = new ArrayList<>();
         banners.add(new Banner(
@@ -31,19 +31,19 @@ public final class Alarms {
                         + Advice.of(QueueSafety.Reason.NO_MAJORITY, cluster)
                         + " The cluster goes on by itself when more than half of its nodes reach each other. "
                         + LAST_RESORT));
-        banners.addAll(of(cluster.nodes(), false));
+        banners.addAll(of(cluster.nodes(), cluster, false));
         return banners;
     }
 
-    /** All banners, in the order of the nodes. */
-    public static List<Banner> of(List<NodeView> nodes) {
-        return of(nodes, true);
+    /** The banners of one node. */
+    public static List<Banner> ofNode(NodeView node, ClusterState cluster) {
+        return of(List.of(node), cluster, true);
     }
 
-    private static List<Banner> of(List<NodeView> nodes, boolean isPauseShown) {
+    private static List<Banner> of(List<NodeView> nodes, ClusterState cluster, boolean isPauseShown) {
         List<Banner> banners = new ArrayList<>();
         for (NodeView node : nodes) {
-            String name = Words.shortNode(node.name());
+            String name = cluster.shortName(node.name());
             NodeFigures figures = node.figures();
             boolean isDiskHanging = figures != null && Boolean.TRUE.equals(figures.isDiskHanging());
             if (isDiskHanging) {

@@ -88,13 +88,4 @@ public final class Words {
     public static String exchange(String name) {
         return name.isEmpty() ? "(AMQP default)" : name;
     }
-
-    /** A node's name up to the @, for narrow columns. */
-    public static String shortNode(@Nullable String node) {
-        if (node == null) {
-            return UNKNOWN;
-        }
-        int at = node.indexOf('@');
-        return at > 0 ? node.substring(0, at) : node;
-    }
 }
