@@ -3,6 +3,7 @@ package io.leveret.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,21 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(page(press("/policies", question, "confirmed", "yes"))).contains("is as it was before", "60000");
         assertThat(press("/policies", history, "restore", "ttl").body())
                 .contains("The present version would be replaced: message-ttl = 60000.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ack_requeue_false, Take", "reject_requeue_false, Drop"})
+    void onlyTheAnswerToTheQuestionRemovesMessages(String mode, String verb) throws Exception {
+        NODE.on(
+                "POST /queues/%2F/plain/get",
+                request -> FakeNode.json(
+                        200, List.of(Map.of("payload_bytes", 50_000), Map.of("payload_bytes", 2_000_000))));
+        String question = click("/queue?in=/&name=plain&do=get&count=500&ackmode=" + mode).body();
+        assertThat(question).contains(verb + " up to 100 messages from plain?");
+        assertThat(NODE.changes()).isEmpty();
+        assertThat(page(press("/queue", question, "confirmed", "yes")))
+                .contains("2.0 MB, cut after the first 50 kB")
+                .containsOnlyOnce("cut after");
     }
 
     private HttpResponse<String> click(String form) throws Exception {

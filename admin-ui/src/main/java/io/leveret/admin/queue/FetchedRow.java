@@ -9,6 +9,9 @@ import tools.jackson.databind.JsonNode;
 
 /** A fetched message, as the page shows it. */
 public record FetchedRow(String head, String properties, String payload) implements Serializable {
+    /** The node cuts a longer payload, because the session holds the messages until the page shows them. */
+    static final int PAYLOAD_BYTES_MAX = 50_000;
+
     static List<FetchedRow> all(String json) {
         List<FetchedRow> rows = new ArrayList<>();
         for (JsonNode message : Json.parse(json)) {
@@ -20,11 +23,13 @@ public record FetchedRow(String head, String properties, String payload) impleme
     private static FetchedRow of(JsonNode message) {
         String exchange = message.path("exchange").asString("");
         String encoding = message.path("payload_encoding").asString("");
+        long bytes = message.path("payload_bytes").asLong(0);
         String head = Words.number(message.path("message_count").asLong(0)) + " remain. Exchange "
                 + (exchange.isEmpty() ? "(default)" : exchange) + ", key "
                 + message.path("routing_key").asString("")
                 + (message.path("redelivered").asBoolean(false) ? ", redelivered" : "") + ", "
-                + Words.bytes(message.path("payload_bytes").asLong(0))
+                + Words.bytes(bytes)
+                + (bytes > PAYLOAD_BYTES_MAX ? ", cut after the first " + Words.bytes(PAYLOAD_BYTES_MAX) : "")
                 + (encoding.equals("base64") ? ", shown as base64" : "");
         JsonNode properties = message.path("properties");
         return new FetchedRow(

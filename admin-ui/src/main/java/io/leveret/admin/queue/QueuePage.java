@@ -19,6 +19,7 @@ import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
 import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TypedForm;
+import io.leveret.admin.web.Words;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.QueueAction;
@@ -43,7 +44,6 @@ import tools.jackson.databind.JsonNode;
 @Page
 class QueuePage {
     private static final int FETCH_MAX = 100;
-    private static final int PAYLOAD_SHOWN = 50_000;
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -154,15 +154,32 @@ class QueuePage {
 
     private void fetch(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
         String count = fields.getOrDefault("count", "1");
-        int wanted = count.matches("[0-9]{1,6}") ? Math.min(FETCH_MAX, Integer.parseInt(count)) : 1;
+        int wanted = count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(FETCH_MAX, Integer.parseInt(count))) : 1;
+        String mode = fields.getOrDefault("ackmode", "ack_requeue_true");
         FetchRequest request = new FetchRequest(
-                Math.max(1, wanted),
-                fields.getOrDefault("ackmode", "ack_requeue_true"),
-                fields.getOrDefault("encoding", "auto"),
-                PAYLOAD_SHOWN);
+                wanted, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.PAYLOAD_BYTES_MAX);
+        if (!mode.endsWith("_requeue_true")) {
+            beforeRemoving(in, name, mode, wanted).askUnlessConfirmed(fields);
+        }
         CommandAnswer answer = commands.apply(QueueMutations.fetch(in, name, request));
         List<FetchedRow> messages = FetchedRow.all(answer.body());
         flash.addFlashAttribute("messages", messages);
+    }
+
+    private static Question beforeRemoving(String in, String name, String mode, int count) {
+        boolean isTaken = mode.startsWith("ack");
+        String action = (isTaken ? "Take up to " : "Drop up to ") + Words.count(count, "message");
+        return new Question(
+                action + " from " + name + "?",
+                List.of(
+                        isTaken
+                                ? "The messages leave the queue for good. No consumer gets them."
+                                : "The messages go to the queue’s dead-letter exchange. Without one they are lost.",
+                        "The next page shows them once, and of each payload only the first "
+                                + Words.bytes(FetchedRow.PAYLOAD_BYTES_MAX) + "."),
+                List.of(),
+                action,
+                Paths.queue(in, name));
     }
 
     private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
