@@ -154,6 +154,11 @@ public final class FakeCluster {
                         2_100_000_000L,
                         0,
                         0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
                         List.of(new PolicyTie("ttl", 10, 1, "new")),
                         List.of(new PolicyPreview.QueueChange(
                                 "orders.new",

@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that no single click loses something, and that a policy can be brought back. */
 class QuestionsTest extends WithoutBrowserTest {
+    private static final String POLICY = "/policies?in=/&name=p&pattern=x&key1=ha-mode&value1=all&type1=String";
+
     @BeforeEach
     void logInAsAdministrator() throws Exception {
         logIn("guest", "pw");
@@ -67,6 +69,29 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(page(press("/queue", question, "confirmed", "yes")))
                 .contains("2.0 MB, cut after the first 50 kB")
                 .containsOnlyOnce("cut after");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "limited, risk messages of 2 queues",
+        "expiring, risk deleting 2 queues",
+        "blocked, block 2 queues",
+        "weakened, weaken the mirroring of 2 queues",
+        "dead_letters_lost, lose dead letters of 2 queues",
+        "alternates_lost, lose unroutable messages of 2 exchanges"
+    })
+    void aHarmfulPolicyIsNeitherSavedNorRestoredUnasked(String harm, String cost) throws Exception {
+        previewFinds(harm, 2);
+        assertThat(click(POLICY + "&do=save").body()).contains("Save, " + cost).doesNotContain("pill ok\">No queue");
+        assertThat(click("/policies?in=/&restore=p&version=%7B%7D").body()).contains("Restore policy, " + cost);
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+    }
+
+    /** The answer lacks the other figures, as that of an earlier release does. */
+    private static void previewFinds(String figure, int count) {
+        NODE.on(
+                "POST /policies/preview",
+                request -> FakeNode.json(200, Map.of(figure, count, "ties", List.of(), "queues", List.of())));
     }
 
     private HttpResponse<String> click(String form) throws Exception {

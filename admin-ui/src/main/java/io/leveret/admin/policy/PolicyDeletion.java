@@ -71,7 +71,7 @@ final class PolicyDeletion {
             PolicyPreview effects =
                     preview(() -> queries.ask(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
             if (present != null
-                    || (effects != null && effects.mirrorsDropped() + effects.leadersMoved() + effects.limited() > 0)) {
+                    || (effects != null && Preview.isHarmful(effects))) {
                 String lost = present == null
                         ? "The policy would apply again."
                         : "The present version would be replaced: " + settings(present) + ".";

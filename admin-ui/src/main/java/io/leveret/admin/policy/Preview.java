@@ -46,7 +46,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         return new Preview(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
     }
 
-    /** Whether saving moves leaders, copies much or drops something, so that the page asks for a confirmation. */
+    /** Whether saving moves leaders, copies much or does harm, so that the page asks for a confirmation. */
     boolean isFelt() {
         return !confirmation.isEmpty();
     }
@@ -61,21 +61,19 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                                 + " would apply: its name sorts first."
                                 + (tie.applies().equals(name) ? "" : " Give it another priority."))));
         losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
-        if (preview.lessSafe() == 0) {
-            pills.add(Pill.of("ok", "No queue is less safe on the way"));
+        if (losses(preview).isEmpty()) {
+            pills.add(Pill.of("ok", "No queue has fewer copies in sync on the way"));
         }
         return pills;
     }
 
-    /** What queues would lose. */
+    /** What queues and exchanges would lose. */
     static List<String> losses(PolicyPreview preview) {
         List<String> losses = new ArrayList<>();
         if (preview.lessSafe() > 0) {
             losses.add(Words.count(preview.lessSafe(), "queue") + " would have fewer copies in sync");
         }
-        if (preview.limited() > 0) {
-            losses.add(Words.count(preview.limited(), "queue") + " may lose messages to a limit of length or time");
-        }
+        Harm.done(preview).map(Harm::sentence).forEach(losses::add);
         return losses;
     }
 
@@ -97,12 +95,15 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                 : String.join(" + ", nodes.stream().map(cluster::shortName).toList());
     }
 
-    private static String confirmation(PolicyPreview preview) {
-        boolean isFelt = preview.leadersMoved() > 0
+    /** Whether the change moves leaders, drops mirrors, or does other harm. */
+    static boolean isHarmful(PolicyPreview preview) {
+        return preview.leadersMoved() > 0
                 || preview.mirrorsDropped() > 0
-                || preview.limited() > 0
-                || preview.bytesToCopy() > UNASKED_BYTES_MAX;
-        return isFelt ? "Save" + costs(preview) : "";
+                || !losses(preview).isEmpty();
+    }
+
+    private static String confirmation(PolicyPreview preview) {
+        return isHarmful(preview) || preview.bytesToCopy() > UNASKED_BYTES_MAX ? "Save" + costs(preview) : "";
     }
 
     /** The end of a button's text: ", move 1 leader, drop 2 mirrors". */
@@ -117,9 +118,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         if (preview.mirrorsDropped() > 0) {
             parts.add("drop " + Words.count(preview.mirrorsDropped(), "mirror"));
         }
-        if (preview.limited() > 0) {
-            parts.add("risk messages of " + Words.count(preview.limited(), "queue"));
-        }
+        Harm.done(preview).map(Harm::cost).forEach(parts::add);
         return parts.isEmpty() ? "" : ", " + String.join(", ", parts);
     }
 }

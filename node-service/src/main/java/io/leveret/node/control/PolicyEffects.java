@@ -6,6 +6,7 @@ import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueValues;
+import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -21,7 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change of policies would do to the queues. It looks at every queue whose effective policy differs, so also at
+ * What a change of policies would do to queues and exchanges. It looks at every queue whose effective policy differs, so also at
  * those that a policy no longer matches. One thread.
  */
 final class PolicyEffects {
@@ -33,6 +34,11 @@ final class PolicyEffects {
     private int mirrorsDropped;
     private int lessSafe;
     private int limited;
+    private int expiring;
+    private int blocked;
+    private int weakened;
+    private int deadLettersLost;
+    private int alternatesLost;
     private long bytesToCopy;
 
     private PolicyEffects() {}
@@ -87,25 +93,29 @@ final class PolicyEffects {
                 List<NodeName> target = targets.computeIfAbsent(
                         new Case(QueueGroups.Copies.of(placement), next.mirroring()),
                         first -> planner.target(after, placement));
-                effects.limited += mayLoseMessages(old, next, held) ? 1 : 0;
+                effects.addHarm(SettingsChange.of(queue, old, next), placement, target, held);
                 effects.add(placement, target, next.policy(), held == null ? 0 : held.bytes());
             }
+        }
+        for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
+            effects.alternatesLost += hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
         }
         return effects.preview(usage);
     }
 
     /** @param known null if the leader does not answer: the queue may then hold anything */
-    private static boolean mayLoseMessages(EffectivePolicy old, EffectivePolicy next, @Nullable Contents known) {
+    private void addHarm(SettingsChange change, QueuePlacement queue, List<NodeName> target, @Nullable Contents known) {
         Contents held = known == null ? new Contents(Long.MAX_VALUE, Long.MAX_VALUE) : known;
-        return held.messages() > 0
-                && (limit(next, PolicyKeys.EXPIRES) < limit(old, PolicyKeys.EXPIRES)
-                        || limit(next, PolicyKeys.MESSAGE_TTL) < limit(old, PolicyKeys.MESSAGE_TTL)
-                        || limit(next, PolicyKeys.MAX_LENGTH) < held.messages()
-                        || limit(next, PolicyKeys.MAX_LENGTH_BYTES) < held.bytes());
+        limited += change.cuts(held.messages(), held.bytes()) || change.beginsToDrop() ? 1 : 0;
+        expiring += change.expiresSooner() ? 1 : 0;
+        blocked += change.blocks(queue, target, held.messages() == 0) ? 1 : 0;
+        weakened += change.weakensMirroring() ? 1 : 0;
+        deadLettersLost += change.losesDeadLetters() ? 1 : 0;
     }
 
-    private static long limit(EffectivePolicy policy, String key) {
-        return policy.definition().get(key) instanceof Number value ? value.longValue() : Long.MAX_VALUE;
+    private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
+        return exchange.arguments().containsKey(PolicyKeys.ALTERNATE_EXCHANGE)
+                || policies.forExchange(exchange.name().value()).text(PolicyKeys.ALTERNATE_EXCHANGE) != null;
     }
 
     private void add(QueuePlacement placement, List<NodeName> after, @Nullable String policy, long bytes) {
@@ -148,6 +158,11 @@ final class PolicyEffects {
                 bytesToCopy,
                 lessSafe,
                 limited,
+                expiring,
+                blocked,
+                weakened,
+                deadLettersLost,
+                alternatesLost,
                 usage.ties(),
                 changes.subList(0, Math.min(changes.size(), QUEUES_SHOWN_MAX)));
     }

@@ -16,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param mirrorsDropped mirrors that would be dropped after the new ones are in sync
  * @param bytesToCopy bytes of messages to copy to new mirrors
  * @param lessSafe queues that would have fewer copies in sync, during the change or after it
- * @param limited queues that hold messages which a lower limit of length or time may remove
+ * @param limited queues that may lose messages to a lower limit, or because they would drop what they refused before
+ * @param expiring queues that would be deleted when unused, or sooner than before
+ * @param blocked queues that would nack publishes, because {@code ha-min-in-sync} is above their copies in sync
+ * @param weakened mirrored queues that would confirm with fewer copies, or let a mirror lead that is not in sync
+ * @param deadLettersLost queues that would lose their dead-letter exchange, or its strategy {@code at-least-once}
+ * @param alternatesLost exchanges that would lose their alternate exchange
  * @param ties policies of equal priority that match the same queues
  * @param queues at most 100 of the queues that would change, beginning with the less safe ones
  */
@@ -29,6 +34,11 @@ public record PolicyPreview(
         @JsonProperty("bytes_to_copy") long bytesToCopy,
         @JsonProperty("less_safe") int lessSafe,
         int limited,
+        int expiring,
+        int blocked,
+        int weakened,
+        @JsonProperty("dead_letters_lost") int deadLettersLost,
+        @JsonProperty("alternates_lost") int alternatesLost,
         List<PolicyTie> ties,
         List<QueueChange> queues) {
 
