@@ -38,6 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
  * because the node may have made it.
  */
 public final class NodeClient implements BrokerQueries, BrokerCommands {
+    private static final int FAILED = 500;
     private static final int UNAVAILABLE = 503;
     private static final int UNKNOWN = 504;
     private static final int NONCE_BYTES = 18;
@@ -166,7 +167,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 problems.add(node + " says: " + error(answer).reason());
                 return null;
             }
-            if (answer.statusCode() == UNKNOWN) {
+            // A node may fail after it has made the change.
+            if (answer.statusCode() == UNKNOWN || (answer.statusCode() == FAILED && call.isChange())) {
                 throw new UnknownOutcomeException(error(answer).reason());
             }
             return answer;

@@ -179,7 +179,7 @@ class ExchangePage {
         } else if (outcome.path("confirmed").asBoolean(true)) {
             flash.addFlashAttribute("done", "Published and confirmed by every queue that got the message.");
         } else {
-            flash.addFlashAttribute("refused", "A queue did not confirm the message. The queue may have it or not.");
+            flash.addFlashAttribute("unfinished", "A queue did not confirm the message. The queue may have it or not.");
         }
     }
 }

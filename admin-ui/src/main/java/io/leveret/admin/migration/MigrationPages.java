@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.FormAction;
 import io.leveret.admin.web.Page;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -80,7 +81,13 @@ class MigrationPages {
             };
             flash.addFlashAttribute("done", done);
         } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+            String reason = FormAction.sentence(refused.error().reason());
+            if (step.equals("check")) {
+                flash.addFlashAttribute("refused", reason);
+            } else {
+                // A step makes several changes, in two clusters, and the node does not say how far it came.
+                flash.addFlashAttribute("unfinished", reason + " A part of the step may be done.");
+            }
         }
         return "redirect:/migration";
     }

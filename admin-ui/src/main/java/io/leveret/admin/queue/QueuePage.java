@@ -148,7 +148,7 @@ class QueuePage {
             flash.addFlashAttribute(
                     "done", outcome.has("confirmed") ? "Published and confirmed by the queue." : "Published.");
         } else {
-            flash.addFlashAttribute("refused", "The queue did not confirm the message. The queue may have it or not.");
+            flash.addFlashAttribute("unfinished", "The queue did not confirm the message. The queue may have it or not.");
         }
     }
 

@@ -80,11 +80,13 @@ class TracingPages {
 
     @PostMapping("/tracing/start")
     String start(@RequestParam String in, @RequestParam(defaultValue = "") String pattern, RedirectAttributes flash) {
-        FormAction.run(flash, () -> {
+        FormAction.runSteps(flash, made -> {
             if (!pattern.isEmpty()) {
                 commands.apply(Mutation.put("queue", in, QUEUE, collector(in), COLLECTOR));
+                made.add("The queue " + QUEUE + " is declared.");
                 commands.apply(
                         BindingMutations.bind(in, EXCHANGE, "q", QUEUE, new BindingDeclaration(pattern, Map.of())));
+                made.add("It is bound with the pattern.");
             }
             trace(in, true);
             return "Tracing is on in " + in + ".";
@@ -95,9 +97,9 @@ class TracingPages {
     @PostMapping("/tracing/stop")
     String stop(@RequestParam String in, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            trace(in, false);
             boolean hasCopies = queries.find(collector(in).withoutStatistics(), QueueView.class)
                     .isPresent();
+            trace(in, false);
             return "Tracing is off in " + in + "."
                     + (hasCopies ? " The queue " + QUEUE + " keeps its copies and patterns until you delete it." : "");
         });

@@ -1,6 +1,10 @@
 package io.leveret.admin.web;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
@@ -10,10 +14,23 @@ public final class FormAction {
 
     /** Runs the action, which returns the sentence for its success. */
     public static void run(RedirectAttributes flash, Supplier<String> action) {
+        runSteps(flash, made -> action.get());
+    }
+
+    /** Runs an action of several changes. It adds a sentence to the list after each, so that a failure can name them. */
+    public static void runSteps(RedirectAttributes flash, Function<List<String>, String> action) {
+        List<String> made = new ArrayList<>();
         try {
-            flash.addFlashAttribute("done", action.get());
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", sentence(refused.error().reason()));
+            flash.addFlashAttribute("done", action.apply(made));
+        } catch (BrokerRefusedException | BrokerUnavailableException failed) {
+            String reason = sentence(String.valueOf(failed.getMessage()));
+            if (!made.isEmpty()) {
+                flash.addFlashAttribute("unfinished", String.join(" ", made) + " The next step failed. " + reason);
+            } else if (failed instanceof BrokerRefusedException) {
+                flash.addFlashAttribute("refused", reason);
+            } else {
+                throw failed;
+            }
         }
     }
 
