@@ -87,6 +87,33 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
     }
 
+    @Test
+    void aConfirmationHoldsOnlyForThePolicyAndTheHarmThatWereShown() throws Exception {
+        previewFinds("mirrors_dropped", 2);
+        String confirmation = confirmation(click(POLICY + "&do=save").body());
+        assertThat(click(POLICY.replace("pattern=x", "pattern=y") + confirmation).body())
+                .contains("has changed since you were asked");
+        previewFinds("mirrors_dropped", 3);
+        assertThat(click(POLICY + confirmation).body()).contains("Save, drop 3 mirrors");
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+        previewFinds("mirrors_dropped", 1);
+        assertThat(page(click(POLICY + confirmation))).contains("Policy p in / is saved.");
+    }
+
+    @Test
+    void aPolicyWithoutAPreviewIsNotSavedUnasked() throws Exception {
+        NODE.on("POST /policies/preview", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
+        String question = click(POLICY + "&do=save").body();
+        assertThat(question).contains("Save without a preview");
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+        assertThat(page(click(POLICY + confirmation(question)))).contains("Policy p in / is saved.");
+    }
+
+    private static String confirmation(String page) {
+        return "&do=confirm&agreed="
+                + hidden(page.substring(page.indexOf("id=\"edit-h\""))).get("agreed");
+    }
+
     /** The answer lacks the other figures, as that of an earlier release does. */
     private static void previewFinds(String figure, int count) {
         NODE.on(

@@ -12,7 +12,6 @@ import io.leveret.admin.web.Frame;
 import io.leveret.admin.web.NoAccessException;
 import io.leveret.admin.web.Page;
 import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Refusals;
 import io.leveret.admin.web.TableList;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
@@ -109,14 +108,15 @@ class PolicyPages {
         if (!wanted.equals("save") && !wanted.equals("confirm")) {
             return page(new Shown(path, form, preview(path, form, frame)), frame, request, model);
         }
-        return save(path, form, wanted.equals("confirm"), frame, request, model, flash);
+        String agreed = wanted.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
+        return save(path, form, agreed, frame, request, model, flash);
     }
 
     @SuppressWarnings("ParameterNumber") // Spring passes the parts of a request as parameters
     private String save(
             String path,
             PolicyForm given,
-            boolean isConfirmed,
+            String agreed,
             Frame frame,
             HttpServletRequest request,
             Model model,
@@ -126,9 +126,23 @@ class PolicyPages {
             return page(
                     new Shown(path, form, Preview.note("Correct the form to see a preview.")), frame, request, model);
         }
-        Preview preview = preview(path, form, frame);
-        if (preview.isFelt() && !isConfirmed) {
+        PolicyPreview effects = null;
+        Preview preview;
+        try {
+            effects = effects(path, form);
+            preview = Preview.of(effects, form.name(), frame.cluster());
+        } catch (BrokerRefusedException refused) {
+            preview = Preview.refused(refused);
+            // The node would refuse the policy itself for the same reason.
+            if (refused.status() == 400) {
+                return page(new Shown(path, form.refused(refused), preview), frame, request, model);
+            }
+        }
+        Consent needed = Consent.of(form, effects);
+        if (preview.isFelt() && !needed.isGivenBy(agreed)) {
             model.addAttribute("confirm", preview.confirmation());
+            model.addAttribute("agreed", needed.text());
+            model.addAttribute("isAskedAgain", !agreed.isEmpty());
             return page(new Shown(path, form, preview), frame, request, model);
         }
         try {
@@ -177,15 +191,18 @@ class PolicyPages {
         if (checked.isFaulty()) {
             return Preview.note("Not complete yet: " + checked.faults().get(0).sentence());
         }
+        try {
+            return Preview.of(effects(path, form), form.name(), frame.cluster());
+        } catch (BrokerRefusedException refused) {
+            return Preview.refused(refused);
+        }
+    }
+
+    private PolicyPreview effects(String path, PolicyForm form) {
         Map<String, Object> question = new LinkedHashMap<>(form.body());
         question.put("vhost", form.vhost());
         question.put("name", form.name());
-        try {
-            return Preview.of(queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class), form.name(), frame.cluster());
-        } catch (BrokerRefusedException refused) {
-            return Preview.note(
-                    "No preview: " + Refusals.inWords(refused.error().reason()));
-        }
+        return queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class);
     }
 
     private List<PolicyUsage> usage() {

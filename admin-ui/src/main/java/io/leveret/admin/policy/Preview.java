@@ -1,7 +1,9 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.Refusals;
 import io.leveret.admin.web.Words;
 import io.leveret.model.control.PolicyPreview;
 import java.util.ArrayList;
@@ -24,6 +26,12 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
 
     static Preview note(String note) {
         return new Preview(List.of(), List.of(), List.of(), note, "");
+    }
+
+    /** The node gave no preview, so saving may do any harm. */
+    static Preview refused(BrokerRefusedException refused) {
+        String note = "No preview: " + Refusals.inWords(refused.error().reason());
+        return new Preview(List.of(), List.of(), List.of(), note, "Save without a preview");
     }
 
     static Preview of(PolicyPreview preview, String name, ClusterState cluster) {
