@@ -18,7 +18,7 @@ public record LossRow(NodeLoss loss, String shortNode) {
         if (loss.unavailable() > 0) {
             return "lost";
         }
-        return loss.loseMessages() > 0 ? "risk" : "";
+        return loss.isHarmless() ? "" : "risk";
     }
 
     /** "If rabbit2 is lost: 0 queues unavailable, 2 would lose unsynced messages (182,688 in all)." */
@@ -30,6 +30,9 @@ public record LossRow(NodeLoss loss, String shortNode) {
         List<String> parts = new ArrayList<>();
         parts.add(Words.count(loss.unavailable(), "queue") + " unavailable"
                 + (loss.gone() > 0 ? ", " + Words.number(loss.gone()) + " of them (transient) for good" : ""));
+        if (loss.nack() > 0) {
+            parts.add(Words.number(loss.nack()) + " would nack publishes until another copy is in sync");
+        }
         parts.add(
                 loss.loseMessages() > 0
                         ? Words.number(loss.loseMessages()) + " would lose unsynced messages"
@@ -39,7 +42,7 @@ public record LossRow(NodeLoss loss, String shortNode) {
     }
 
     public String barLabel() {
-        return loss.failOver() + " fail over, " + loss.loseMessages() + " lose unsynced messages, " + loss.unavailable()
+        return loss.failOver() + " fail over, " + loss.nack() + " nack publishes, " + loss.loseMessages() + " lose unsynced messages, " + loss.unavailable()
                 + " unavailable";
     }
 
@@ -48,7 +51,7 @@ public record LossRow(NodeLoss loss, String shortNode) {
     }
 
     public String warnWidth() {
-        return width(loss.loseMessages());
+        return width(loss.nack() + loss.loseMessages());
     }
 
     public String badWidth() {
@@ -60,10 +63,11 @@ public record LossRow(NodeLoss loss, String shortNode) {
     }
 
     public String badStart() {
-        return width(loss.failOver() + loss.loseMessages());
+        return width(loss.failOver() + loss.nack() + loss.loseMessages());
     }
 
     private String width(int part) {
-        return String.format(Locale.ROOT, "%.1f", loss.leads() == 0 ? 0.0 : part * WHOLE / loss.leads());
+        int all = loss.failOver() + loss.nack() + loss.loseMessages() + loss.unavailable();
+        return String.format(Locale.ROOT, "%.1f", all == 0 ? 0.0 : part * WHOLE / all);
     }
 }

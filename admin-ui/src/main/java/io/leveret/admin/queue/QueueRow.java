@@ -138,7 +138,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
                         : Words.number(safety.messagesAtRisk()) + " lost with " + node;
             case AWAY -> "unavailable without " + node;
             case GONE -> "lost with " + node;
-            case FAILS_OVER, NOTHING -> "";
+            case FAILS_OVER, NACKS, NOTHING -> "";
         };
     }
 

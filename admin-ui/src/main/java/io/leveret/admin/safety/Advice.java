@@ -14,7 +14,7 @@ public final class Advice {
         String general = of(reason, safety.cluster());
         return switch (reason) {
             case NO_LEADER ->
-                leader != null && safety.effectOfLosing(leader.node()) == QueueSafety.Effect.FAILS_OVER
+                leader != null && safety.hasHeirInSync()
                         ? "Wait a moment: a mirror in sync takes over."
                         : safety.cluster().down().stream()
                                 .filter(node -> node.equals(safety.queue().leader()))

@@ -91,6 +91,8 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     public enum Effect {
         NOTHING,
         FAILS_OVER,
+        /** The queue goes on with all messages, but has too few copies in sync to confirm a publish. */
+        NACKS,
         LOSES_MESSAGES,
         AWAY,
         GONE
@@ -181,11 +183,10 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     }
 
     private Reason reasonOfMirrored() {
-        List<ReplicaView> heirs = heirs();
-        if (heirs.isEmpty()) {
+        if (heirs().isEmpty()) {
             return Reason.MIRRORS_AWAY;
         }
-        if (heirs.stream().noneMatch(ReplicaView::isInSync)) {
+        if (!hasHeirInSync()) {
             boolean isAutomatic = isQuorum() || "automatic".equals(policy().get(PolicyKeys.HA_SYNC_MODE));
             return isAutomatic || isSyncing() ? Reason.SYNCING : Reason.NOT_SYNCHRONISED;
         }
@@ -221,11 +222,17 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** The consequence if this node is lost. */
     public Effect effectOfLosing(String node) {
         ReplicaView leader = leader();
-        if (leader == null || !leader.node().equals(node) || isTemporary()) {
+        if (leader == null || isTemporary()) {
             return Effect.NOTHING;
         }
-        if (heirs().stream().anyMatch(ReplicaView::isInSync)) {
-            return Effect.FAILS_OVER;
+        long left = replicas.stream()
+                .filter(replica -> replica.isInSync() && !replica.node().equals(node))
+                .count();
+        if (!leader.node().equals(node)) {
+            return left < inSync() && Math.max(1, left) < inSyncMin() ? Effect.NACKS : Effect.NOTHING;
+        }
+        if (hasHeirInSync()) {
+            return left < inSyncMin() ? Effect.NACKS : Effect.FAILS_OVER;
         }
         if (!heirs().isEmpty()
                 && !isQuorum()
@@ -233,6 +240,17 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
             return Effect.LOSES_MESSAGES;
         }
         return queue.isDurable() ? Effect.AWAY : Effect.GONE;
+    }
+
+    /** Whether a mirror could take over with all messages. */
+    boolean hasHeirInSync() {
+        return heirs().stream().anyMatch(ReplicaView::isInSync);
+    }
+
+    /** Whether this node leads the queue, unless the queue is temporary. */
+    boolean isLastinglyLedBy(String node) {
+        ReplicaView leader = leader();
+        return leader != null && leader.node().equals(node) && !isTemporary();
     }
 
     /** The number of messages that would be lost with the leader; null when it is unknown. */

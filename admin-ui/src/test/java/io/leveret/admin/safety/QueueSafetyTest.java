@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.Samples;
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.overview.LossRow;
 import io.leveret.admin.safety.QueueSafety.Reason;
 import io.leveret.admin.web.Json;
 import io.leveret.model.view.NodeView;
@@ -95,6 +96,23 @@ class QueueSafetyTest {
         QueueView quorum = with(Samples.queues().get(1), Map.of("type", "quorum"));
         assertThat(reason(quorum, WELL)).isEqualTo(Reason.TOO_FEW_IN_SYNC);
         assertThat(QueueSafety.of(quorum, WELL).effectOfLosing(N2)).isEqualTo(QueueSafety.Effect.AWAY);
+    }
+
+    @Test
+    void theLossOfAnyCopyThatAConfirmNeedsIsNotHarmless() {
+        QueueView two = Samples.queue("q", 5, List.of(Samples.leader(N1), Samples.inSync(N2)), "ha");
+        Map<String, Object> needsTwo = Map.of("effective_policy_definition", Map.of("ha-min-in-sync", 2));
+        for (QueueView queue : List.of(with(two, needsTwo), with(two, Map.of("type", "quorum")))) {
+            List<QueueSafety> queues = List.of(QueueSafety.of(queue, WELL), QueueSafety.of(with(ON_ALL, needsTwo), WELL));
+            assertThat(Stream.of(N1, N2, N3).map(node -> NodeLoss.of(node, queues)))
+                    .containsExactly(
+                            new NodeLoss(N1, 2, 1, 1, 0, 0, 0, 0),
+                            new NodeLoss(N2, 0, 0, 1, 0, 0, 0, 0),
+                            new NodeLoss(N3, 0, 0, 0, 0, 0, 0, 0));
+            assertThat(new LossRow(NodeLoss.of(N2, queues), "rabbit2").sentence())
+                    .contains("1 would nack publishes");
+            assertThat(Advice.of(QueueSafety.of(queue, running(N2, N3)))).startsWith("Wait a moment");
+        }
     }
 
     @Test
