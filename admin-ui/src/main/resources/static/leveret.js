@@ -9,19 +9,39 @@
   const health = document.getElementById("health");
   let missed = 0;
 
-  const inUse = (part) => part !== document.activeElement && part.contains(document.activeElement) && document.activeElement.matches("input, select, textarea, button, a");
+  // What tells a link or a button from the others, also when rows have moved. The token of a form differs each time.
+  const identity = (one) => {
+    const fields = [...(one.form?.querySelectorAll("[type=hidden]:not([name=_csrf])") ?? [])].map((field) => field.value);
+    return JSON.stringify([one.tagName, ...["id", "href", "name", "value", "aria-label"].map((name) => one.getAttribute(name)), fields]);
+  };
+
+  // Returns what gives the focus back after a swap. If its element is gone, the part gets it, and never a neighbour.
+  const noteFocus = (part) => {
+    const focused = document.activeElement;
+    if (focused === part || !part.contains(focused)) return () => {};
+    const wanted = identity(focused);
+    const equals = () => [...part.querySelectorAll(focused.tagName)].filter((one) => identity(one) === wanted);
+    const place = equals().indexOf(focused);
+    return () => {
+      const heir = equals()[place] ?? part;
+      if (heir === part && !part.hasAttribute("tabindex")) part.tabIndex = -1;
+      heir.focus({ preventScroll: true });
+    };
+  };
 
   const put = (part, html) => {
     const fresh = new DOMParser().parseFromString(html, "text/html").getElementById(part.id);
-    if (!fresh || inUse(part)) return;
+    if (!fresh) return;
     part.className = fresh.className;
     // A screen reader would announce an unchanged alarm again.
     if (part.innerHTML === fresh.innerHTML) return;
     const open = [...part.querySelectorAll("details[open][id]")].map((fold) => fold.id);
     const scroll = part.scrollLeft;
+    const restoreFocus = noteFocus(part);
     part.replaceChildren(...fresh.childNodes);
     open.forEach((id) => document.getElementById(id)?.setAttribute("open", ""));
     part.scrollLeft = scroll;
+    restoreFocus();
   };
 
   const tell = (isFresh) => {
@@ -56,6 +76,8 @@
           }
           if (!answer.ok) throw new Error(String(answer.status));
           const html = await answer.text();
+          // A swap between press and release would swallow the click.
+          while (parts.some((part) => part.querySelector("a:active, button:active"))) await new Promise((go) => setTimeout(go, 100));
           parts.forEach((part) => put(part, html));
           tell(true);
           next = usual;

@@ -183,6 +183,16 @@ class BrowserTest extends AdminTest {
         assertThat(browser.findElement(By.id("health")).getText()).contains("out of date");
     }
 
+    @Test
+    void aRefreshReplacesTheRowsAroundTheFocusAndKeepsIt() {
+        browser.get(url("/queues"));
+        browser.executeScript("arguments[0].focus()", browser.findElement(By.linkText("plain")));
+        NODE.shows("/queues", Samples.queues().subList(1, 3));
+        await().until(ExpectedConditions.numberOfElementsToBe(By.linkText("orders.new"), 0));
+        assertThat(browser.executeScript("return document.activeElement.textContent"))
+                .isEqualTo("plain");
+    }
+
     /** Waits for the page with this message, which is the answer to the last click. */
     private static void done(String sentence) {
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector(".banner.ok"), sentence));
