@@ -27,6 +27,9 @@ class QuestionsTest extends WithoutBrowserTest {
         "/users?name=mon&in=/&do=revoke-topic, /topic-permissions/%2F/mon",
         "/shovels?vhost=/&name=asked&do=delete, /asked",
         "/federation?vhost=/&name=asked&do=delete, /asked",
+        "/users?name=mon%20&do=delete, /users/mon%20",
+        "/shovels?vhost=/&name=asked%20&do=delete, /asked%20",
+        "/federation?vhost=/&name=asked%20&do=delete, /asked%20",
         "/cluster?node=gone&do=forget, /nodes/gone",
         "/connections?close=c1, /connections/c1",
         "/queue?in=/&name=plain&do=unbind&source=x&key=k, /bindings/%2F/e/x/q/plain/k",
@@ -41,6 +44,12 @@ class QuestionsTest extends WithoutBrowserTest {
             assertThat(change.method()).isEqualTo("DELETE");
             assertThat(change.target()).contains(target);
         });
+    }
+
+    @Test
+    void editingAUserWhoseNameEndsInASpaceLeavesTheNamesakeAlone() throws Exception {
+        click("/users?name=mon%20&do=save&edited=yes&password=new");
+        assertThat(NODE.changes()).extracting(FakeNode.Received::target).containsExactly("/users/mon%20");
     }
 
     @Test

@@ -61,7 +61,7 @@ class FederationPages {
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessPolicies(frame.user(), vhost);
-        String name = fields.getOrDefault("name", "").strip();
+        String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
@@ -79,7 +79,7 @@ class FederationPages {
                     commands.apply(FederationMutations.restart(vhost, name));
                     flash.addFlashAttribute("done", "The link starts again.");
                 }
-                default -> save(fields, vhost, name, flash);
+                default -> save(fields, vhost, name.strip(), flash);
             }
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());

@@ -67,7 +67,7 @@ class ShovelPages {
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessPolicies(frame.user(), vhost);
-        String name = fields.getOrDefault("name", "").strip();
+        String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
@@ -93,7 +93,7 @@ class ShovelPages {
                     pause(vhost, name, false);
                     done(flash, name, "moves messages again");
                 }
-                default -> save(fields, vhost, name, flash);
+                default -> save(fields, vhost, name.strip(), flash);
             }
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());

@@ -79,10 +79,13 @@ class UserPages {
             @RequestParam(name = "tag", defaultValue = "") List<String> tags,
             @ModelAttribute("frame") Frame frame,
             RedirectAttributes flash) {
-        String name = fields.getOrDefault("name", "").strip();
+        String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
-                case "save" -> flash.addFlashAttribute("done", save(name, fields, tags));
+                // Only a typed name is stripped. Any other names a user who exists, perhaps with a space.
+                case "save" ->
+                    flash.addFlashAttribute(
+                            "done", save(fields.containsKey("edited") ? name : name.strip(), fields, tags));
                 case "delete" -> delete(name, fields, flash);
                 case "permit" -> {
                     permit(name, fields);
