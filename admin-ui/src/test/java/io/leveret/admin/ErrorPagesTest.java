@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that errors are in words, and name what they are about. */
 class ErrorPagesTest extends WithoutBrowserTest {
@@ -50,5 +51,24 @@ class ErrorPagesTest extends WithoutBrowserTest {
                         "“ha_mode” is not a key of this kind of policy. Check its spelling.",
                         "ha-mode=\"exactly\" takes an integer in ha-params, which is missing.",
                         "The pattern is not a regular expression: missing ) at position 3.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/policies?in=/&remove=",
+                "/policies?in=/&name=p&pattern=x&do=save&priority=",
+                "/policies?in=/&name=p&pattern=x&do=save&key1=max-length&type1=Number&value1=",
+                "/queues?in=/&name=q&remove=",
+                "/queue?in=/&name=plain&do=get&count=",
+                "/queue?in=/&name=plain&do=publish&priority=",
+                "/queue/moves?in=/&name=plain&do=move&count=",
+                "/exchange/delete?in=/&name=amq.topic&seen=",
+                "/federation?vhost=/&name=u&expires="
+            })
+    void aHugeNumberInAFormIsNoFaultOfTheAdmin(String form) throws Exception {
+        logIn("guest", "pw");
+        Map<String, String> token = Map.of("_csrf", token(get("/vhosts").body()));
+        assertThat(post(form + "9".repeat(20), token).statusCode()).isLessThan(500);
     }
 }

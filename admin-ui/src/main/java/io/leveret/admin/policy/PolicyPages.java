@@ -100,9 +100,8 @@ class PolicyPages {
         }
         if (fields.containsKey("add")) {
             form = form.add(fields.getOrDefault("add", ""));
-        } else if (fields.containsKey("remove")) {
-            form = form.remove(
-                    Integer.parseInt("0" + fields.getOrDefault("remove", "").replaceAll("[^0-9]", "")));
+        } else if (fields.getOrDefault("remove", "").matches("[0-9]{1,9}")) {
+            form = form.remove(Integer.parseInt(fields.getOrDefault("remove", "")));
         }
         String wanted = fields.getOrDefault("do", "");
         if (!wanted.equals("save") && !wanted.equals("confirm")) {
