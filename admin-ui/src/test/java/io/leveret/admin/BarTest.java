@@ -2,6 +2,7 @@ package io.leveret.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.web.Json;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the bar and the alarms above every page. */
 class BarTest extends WithoutBrowserTest {
@@ -54,5 +56,13 @@ class BarTest extends WithoutBrowserTest {
                 .header("Leveret-Fragment", "health")
                 .build());
         assertThat(pill.body()).startsWith("<a").contains("nodes · ").doesNotContain("<html");
+    }
+
+    @Test
+    void theBarCountsOnlyQueuesThatTheUserMaySee() throws Exception {
+        ObjectNode hidden = ((ObjectNode) Json.tree(Samples.queues().get(2))).put("vhost", "v1");
+        NODE.shows("/queues", List.of(Samples.queues().get(2), hidden));
+        assertThat(PageClient.loggedIn(port, "guest").get("/exchanges").body()).contains("2 queues not safe");
+        assertThat(PageClient.loggedIn(port, "mgt").get("/exchanges").body()).contains("1 queue not safe");
     }
 }

@@ -15,6 +15,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpSession;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +49,8 @@ class Frames implements ClusterCache {
 
     private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
-    /** The summary in the bar, and the lists that it was computed from. */
-    private record Counted(List<QueueGroup> queues, ClusterState nodes, Pill pill) {}
+    /** How many queues of each vhost have each verdict, and the lists that this was computed from. */
+    private record Counted(List<QueueGroup> queues, ClusterState nodes, Map<String, Map<QueueSafety.Verdict, Long>> verdicts) {}
 
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
@@ -74,7 +75,7 @@ class Frames implements ClusterCache {
         return new Frame.Bar(
                 health.overview().clusterName(),
                 health.nodes(),
-                pill(health.nodes()),
+                pill(health.nodes(), user),
                 Alarms.of(health.nodes()).stream().map(Alarms.Banner::title).toList(),
                 health.vhosts().stream().filter(user::maySee).toList(),
                 health.overview().node(),
@@ -115,23 +116,31 @@ class Frames implements ClusterCache {
     }
 
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
-    private Pill pill(ClusterState nodes) {
+    private Map<String, Map<QueueSafety.Verdict, Long>> verdictsByVhost(ClusterState nodes) {
         List<QueueGroup> queues = queueList.groups();
         Counted known = counted.get();
         if (known == null || known.queues() != queues || known.nodes() != nodes) {
-            known = new Counted(queues, nodes, pill(nodes, queues));
+            known = new Counted(
+                    queues,
+                    nodes,
+                    queues.stream()
+                            .collect(Collectors.groupingBy(
+                                    queue -> queue.example().vhost(),
+                                    Collectors.groupingBy(
+                                            queue -> QueueSafety.of(queue, nodes).verdict(),
+                                            Collectors.summingLong(QueueGroup::size)))));
             counted.set(known);
         }
-        return known.pill();
+        return known.verdicts();
     }
 
-    private static Pill pill(ClusterState nodes, List<QueueGroup> queues) {
+    private Pill pill(ClusterState nodes, SignedInUser user) {
         Pill summary = Verdicts.summary(
                 nodes,
-                queues.stream()
-                        .collect(Collectors.groupingBy(
-                                queue -> QueueSafety.of(queue, nodes).verdict(),
-                                Collectors.summingLong(QueueGroup::size))));
+                verdictsByVhost(nodes).entrySet().stream()
+                        .filter(vhost -> user.maySee(vhost.getKey()))
+                        .flatMap(vhost -> vhost.getValue().entrySet().stream())
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum)));
         int all = nodes.nodes().size();
         return new Pill(
                 summary.kind(),
