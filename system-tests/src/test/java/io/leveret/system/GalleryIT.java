@@ -74,12 +74,20 @@ class GalleryIT {
         take(operator, "not-found", "/queues/%2F/orders.gone");
         take(operator, "api", "/api/index.html");
         take(operator, "cli", "/cli/");
+        operator.opens("/policies");
+        operator.clicks("Delete");
+        operator.reads("main", "Nothing is changed yet.");
+        takeOpenPage(operator, "question");
         take(operator, "overview", "/");
     }
 
     private void take(Operator operator, String name, String path) throws IOException {
         operator.opens(path);
         assertThat(operator.reads("body", "")).as(path).doesNotContain("no such page", "did not work");
+        takeOpenPage(operator, name);
+    }
+
+    private void takeOpenPage(Operator operator, String name) throws IOException {
         for (int width : WIDTHS) {
             if (operator.pictures(name, width) > width) {
                 tooWide.add(name + " at " + width);

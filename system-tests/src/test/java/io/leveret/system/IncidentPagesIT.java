@@ -28,7 +28,7 @@ class IncidentPagesIT {
         try (Operator operator = new Operator(cluster)) {
             operator.logsIn();
             // Other tests may have left queues in other virtual hosts.
-            operator.opens("/?frame=1&vhost=%2F");
+            operator.opens("/?frame=1&shown=%2F");
             operator.reads("#calm #safety", "1 queue has no mirroring policy", "1 queue would survive");
             operator.picture("incident-before");
             cluster.kill(3);
