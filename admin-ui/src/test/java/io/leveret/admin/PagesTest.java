@@ -41,6 +41,20 @@ class PagesTest extends WithoutBrowserTest {
     }
 
     @Test
+    void theRowsOfQueuesEscapeNamesAndHaveACellForEachHeading() throws Exception {
+        String odd = "\"><i>";
+        NODE.shows("/queues", List.of(Samples.queue(odd, 0, List.of(Samples.leader(odd), Samples.inSync(odd)), odd)));
+        logIn("guest", "pw");
+        for (String columns : List.of("usual", "leader&columns=consumers&columns=bytes&columns=memory")) {
+            String page = get("/queues?columns=" + columns).body();
+            assertThat(page)
+                    .contains(">&quot;&gt;&lt;i&gt;</a>", "title=\"&quot;&gt;&lt;i&gt;: leader\"")
+                    .doesNotContain("<i>");
+            assertThat(page.split("role=\"(cell|rowheader)\"", -1)).hasSameSizeAs(page.split("scope=\"col\"", -1));
+        }
+    }
+
+    @Test
     void aFormWithoutItsTokenChangesNothing() throws Exception {
         logIn("guest", "pw");
         HttpResponse<String> answer =

@@ -21,7 +21,6 @@ import io.leveret.admin.web.Words;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.view.NodeView;
-import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -86,13 +85,12 @@ class QueuePages {
         PageQuery query = PageQuery.of(request);
         TableList<ListedQueue> page = ListedQueue.page(
                 groups, group -> passesQuick(group, query.parameters()), order(query.value("sort")), request);
-        List<QueueView> shown =
-                queueList.rows(page.rows().stream().map(ListedQueue::key).toList());
-        model.addAttribute(
-                "list",
-                page.withRows(shown.stream()
-                        .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
-                        .toList()));
+        List<QueueRow> rows = queueList.rows(page.rows().stream().map(ListedQueue::key).toList()).stream()
+                .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
+                .toList();
+        ColumnChoice columns = ColumnChoice.of("queues", OFFERED, request);
+        model.addAttribute("list", page.withRows(rows));
+        model.addAttribute("rowsHtml", QueueTable.rows(rows, columns, frame.isWithVhosts()));
         model.addAttribute("quick", quick(groups, frame.cluster(), request));
         model.addAttribute(
                 "nodeNames",
@@ -101,7 +99,7 @@ class QueuePages {
                         .map(NodeView::name)
                         .toList());
         model.addAttribute("editor", QueueHints.EDITOR);
-        model.addAttribute("columns", ColumnChoice.of("queues", OFFERED, request));
+        model.addAttribute("columns", columns);
         return "queue/list";
     }
 

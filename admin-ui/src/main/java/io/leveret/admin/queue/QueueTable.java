@@ -1,0 +1,137 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.safety.CopyMark;
+import io.leveret.admin.web.ColumnChoice;
+import io.leveret.admin.web.Html;
+import io.leveret.admin.web.Pill;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the rows of the list of queues. In a template a row takes about 80 expressions, and interpreting those of 500
+ * rows takes most of a second. The headings are in {@code queue/list.html}, in the same order. One thread.
+ */
+final class QueueTable {
+    private final Html html = new Html();
+    private final ColumnChoice columns;
+    private final boolean isWithVhosts;
+
+    private QueueTable(ColumnChoice columns, boolean isWithVhosts) {
+        this.columns = columns;
+        this.isWithVhosts = isWithVhosts;
+    }
+
+    /** The HTML of the rows. */
+    static String rows(List<QueueRow> rows, ColumnChoice columns, boolean isWithVhosts) {
+        QueueTable table = new QueueTable(columns, isWithVhosts);
+        rows.forEach(table::row);
+        return table.html.toString();
+    }
+
+    private void row(QueueRow row) {
+        html.open("tr", "role", "row", "class", row.rowClass());
+        name(row);
+        if (isWithVhosts) {
+            cell("Virtual host", "").text(row.vhost()).close();
+        }
+        if (columns.has("leader")) {
+            leader(row.leader());
+        }
+        if (columns.has("mirrors")) {
+            mirrors(row.mirrors());
+        }
+        if (columns.has("safety")) {
+            safety(row.verdict(), row.verdictNote());
+        }
+        if (columns.has("state")) {
+            cell("State", "");
+            pill(row.state()).close();
+        }
+        figure("consumers", "Consumers", new QueueRow.Figure(row.consumers(), "num"));
+        figure("ready", "Ready", row.ready());
+        figure("unacked", "Unacked", row.unacked());
+        figure("total", "Total", row.total());
+        if (columns.has("bytes")) {
+            cell("Size", "num").text(row.bytes()).close();
+        }
+        if (columns.has("memory")) {
+            cell("Memory", "num").text(row.memory()).close();
+        }
+        figure("in", "Incoming /s", row.incoming());
+        figure("deliver", "Deliver /s", row.delivered());
+        figure("ack", "Ack /s", row.acked());
+        html.close().text("\n");
+    }
+
+    private void name(QueueRow row) {
+        html.open("th", "scope", "row", "role", "rowheader");
+        html.element("a", row.name(), "href", row.link()).open("small");
+        for (QueueRow.Feature feature : row.features()) {
+            html.element("abbr", feature.text(), "class", "tag", "title", feature.title()).text(" ");
+        }
+        String policy = row.queue().policy();
+        if (policy == null) {
+            html.element("span", "no policy", "class", "muted");
+        } else {
+            html.element("a", policy, "class", "nowrap", "href", row.policyLink());
+        }
+        html.close().close();
+    }
+
+    private void leader(@Nullable CopyMark leader) {
+        cell("Leader", "");
+        if (leader == null) {
+            html.element("span", "none", "class", "copy bad");
+        } else {
+            copy("span", leader).close();
+        }
+        html.close();
+    }
+
+    private void mirrors(List<CopyMark> mirrors) {
+        cell("Mirrors", "half");
+        if (mirrors.isEmpty()) {
+            html.element("span", "no mirrors", "class", "copy none").close();
+            return;
+        }
+        html.open("ul", "class", "copies");
+        for (CopyMark mirror : mirrors) {
+            copy("li", mirror);
+            if (mirror.shortWords().isEmpty()) {
+                html.element("span", " " + mirror.words(), "class", "sr");
+            }
+            html.close();
+        }
+        html.close().close();
+    }
+
+    private void safety(Pill verdict, String note) {
+        cell("Safety", "half");
+        pill(verdict);
+        if (!note.isEmpty()) {
+            html.lineBreak().element("small", note, "class", "muted");
+        }
+        html.close();
+    }
+
+    private void figure(String column, String label, QueueRow.Figure figure) {
+        if (columns.has(column)) {
+            cell(label, figure.css()).text(figure.text()).close();
+        }
+    }
+
+    private Html pill(Pill pill) {
+        return html.element("span", pill.text(), "class", "pill " + pill.kind(), "title", pill.title());
+    }
+
+    /** Leaves the element open. */
+    private Html copy(String tag, CopyMark copy) {
+        return html.open(tag, "class", "copy " + copy.kind(), "title", copy.title())
+                .text(copy.shortNode() + copy.shortWords());
+    }
+
+    /** Leaves the cell open. */
+    private Html cell(String label, String css) {
+        return html.open("td", "role", "cell", "data-label", label, "class", css);
+    }
+}
