@@ -155,9 +155,9 @@ class PagesTest extends WithoutBrowserTest {
         logIn("guest", "pw");
         String token = token(get("/cluster").body());
         NODE.on("POST /rebalance/queues", request -> FakeNode.empty(204));
-        post("/cluster", Map.of("_csrf", token, "do", "rebalance"));
+        post("/cluster", Map.of("_csrf", token, "do", "rebalance", "confirmed", "yes"));
         NODE.forget();
-        post("/cluster", Map.of("_csrf", token, "do", "rebalance"));
+        post("/cluster", Map.of("_csrf", token, "do", "rebalance", "confirmed", "yes"));
         assertThat(NODE.received()).extracting(FakeNode.Received::target).containsExactly("/rebalance/queues");
     }
 

@@ -2,6 +2,7 @@ package io.leveret.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.control.LeaderMoves;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,18 @@ class QuestionsTest extends WithoutBrowserTest {
     void editingAUserWhoseNameEndsInASpaceLeavesTheNamesakeAlone() throws Exception {
         click("/users?name=mon%20&do=save&edited=yes&password=new");
         assertThat(NODE.changes()).extracting(FakeNode.Received::target).containsExactly("/users/mon%20");
+    }
+
+    @Test
+    void aRebalanceShowsItsPlanFirst() throws Exception {
+        NODE.on("GET /rebalance/queues", request -> FakeNode.refused(405, "method_not_allowed", "only POST"));
+        assertThat(click("/cluster?do=rebalance").body()).contains("cannot tell which leaders would move");
+        NODE.shows(
+                "/rebalance/queues",
+                List.of(new LeaderMoves(Samples.N1, Samples.N2, 3), new LeaderMoves(Samples.N1, Samples.N3, 1)));
+        assertThat(click("/cluster?do=rebalance").body())
+                .contains("rabbit1 → rabbit2: 3 leaders", "Rebalance, move 4 leaders");
+        assertThat(NODE.changes()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.control.LeaderMoves;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.placement.PlacementController;
@@ -31,6 +32,11 @@ final class ClusterPlanner implements ControlScope.Planner {
         if (running != null) {
             running.rebalance(weights);
         }
+    }
+
+    @Override
+    public List<LeaderMoves> rebalancePlan(ClusterImage image) {
+        return forecast.rebalance(image);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
+import io.leveret.model.control.LeaderMoves;
 import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
@@ -190,6 +191,11 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     private static final class StayingPlanner implements ControlScope.Planner {
         @Override
         public void rebalance(ToLongFunction<QueueName> weights) {}
+
+        @Override
+        public List<LeaderMoves> rebalancePlan(ClusterImage image) {
+            return List.of();
+        }
 
         @Override
         public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to) {

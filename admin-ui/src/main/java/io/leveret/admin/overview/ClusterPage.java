@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterMutations;
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.QueueList;
@@ -18,6 +19,8 @@ import io.leveret.admin.web.Page;
 import io.leveret.admin.web.PageQuery;
 import io.leveret.admin.web.Question;
 import io.leveret.admin.web.TableList;
+import io.leveret.admin.web.Words;
+import io.leveret.model.control.LeaderMoves;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.PastView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -91,11 +94,7 @@ class ClusterPage {
             @RequestParam Map<String, String> fields, @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
         try {
             switch (fields.getOrDefault("do", "")) {
-                case "rebalance" -> {
-                    commands.apply(ClusterMutations.rebalance(null));
-                    flash.addFlashAttribute(
-                            "done", "Rebalancing has started. The table below shows where the leaders are.");
-                }
+                case "rebalance" -> rebalance(fields, frame, flash);
                 case "name" -> rename(fields.getOrDefault("name", "").strip(), flash);
                 case "forget" -> forget(fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no such action.");
@@ -104,6 +103,34 @@ class ClusterPage {
             flash.addFlashAttribute("refused", refused.error().reason());
         }
         return "redirect:/cluster";
+    }
+
+    private void rebalance(Map<String, String> fields, Frame frame, RedirectAttributes flash) {
+        if (!Question.isConfirmed(fields)) {
+            beforeRebalancing(frame.cluster()).askUnlessConfirmed(fields);
+        }
+        commands.apply(ClusterMutations.rebalance(null));
+        flash.addFlashAttribute("done", "Rebalancing has started. The table below shows where the leaders are.");
+    }
+
+    private Question beforeRebalancing(ClusterState cluster) {
+        String title = "Rebalance leaders?";
+        List<LeaderMoves> plan;
+        try {
+            plan = queries.list(ControlPath.of("rebalance", "queues"), LeaderMoves.class);
+        } catch (BrokerRefusedException older) {
+            return Question.of(title, "The node cannot tell which leaders would move.", "Rebalance", "/cluster");
+        }
+        String leaders = Words.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
+        return new Question(
+                title,
+                List.of(leaders + " would move, each to a mirror in sync. No data is copied."),
+                plan.stream()
+                        .map(moves -> cluster.shortName(moves.from()) + " → " + cluster.shortName(moves.to()) + ": "
+                                + Words.count(moves.queues(), "leader"))
+                        .toList(),
+                "Rebalance, move " + leaders,
+                "/cluster");
     }
 
     private void rename(String name, RedirectAttributes flash) {

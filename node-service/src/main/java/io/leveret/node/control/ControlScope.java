@@ -2,6 +2,7 @@ package io.leveret.node.control;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.control.LeaderMoves;
 import io.leveret.model.view.ListenerView;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.Authenticator;
@@ -101,6 +102,9 @@ public record ControlScope(
          * @param weights how much each queue counts; one with 0 stays where it is
          */
         void rebalance(ToLongFunction<QueueName> weights);
+
+        /** What a rebalance by number would do in this image. */
+        List<LeaderMoves> rebalancePlan(ClusterImage image);
 
         /**
          * Moves a leader to a mirror in sync. Completes when the attempt has ended.

@@ -43,6 +43,7 @@ final class MaintenanceResource {
                 .add("GET", "nodes/{}/maintenance", atNode(() -> progress(false)))
                 .add("PUT", "nodes/{}/maintenance", atNode(() -> setDraining(true)))
                 .add("DELETE", "nodes/{}/maintenance", atNode(() -> setDraining(false)))
+                .add("GET", "rebalance/queues", request -> rebalancePlan())
                 .add("POST", "rebalance/queues", this::rebalance);
     }
 
@@ -104,6 +105,10 @@ final class MaintenanceResource {
                 led.size() - staying.size(),
                 scope.bridges().leaving(),
                 staying));
+    }
+
+    private Answer rebalancePlan() {
+        return Answer.of(resources.scope().planner().rebalancePlan(resources.cluster().image()));
     }
 
     private Answer rebalance(ControlRequest request) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
+import io.leveret.model.control.LeaderMoves;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
@@ -421,5 +422,22 @@ class PlacementControllerTest {
         assertThat(moved).isCompletedWithValue(4);
         assertThat(scene.image.load(n("A")).leaders()).isEqualTo(5);
         assertThat(scene.image.load(n("B")).leaders()).isEqualTo(2);
+    }
+
+    @Test
+    void theForecastOfARebalanceComesTrue() {
+        policy(Scene.all());
+        for (int i = 0; i < 9; i++) {
+            scene.declare("a" + i, "ABC");
+        }
+        PlacementForecast forecast = new PlacementForecast();
+        assertThat(forecast.rebalance(scene.image))
+                .containsExactly(
+                        new LeaderMoves(n("A").value(), n("B").value(), 3),
+                        new LeaderMoves(n("A").value(), n("C").value(), 3));
+        var moved = controller.rebalance(queue -> 1).toCompletableFuture();
+        pass(30);
+        assertThat(moved).isCompletedWithValue(6);
+        assertThat(forecast.rebalance(scene.image)).isEmpty();
     }
 }
