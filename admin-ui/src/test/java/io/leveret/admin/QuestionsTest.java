@@ -85,7 +85,8 @@ class QuestionsTest extends WithoutBrowserTest {
                 "POST /queues/%2F/plain/get",
                 request -> FakeNode.json(
                         200, List.of(Map.of("payload_bytes", 50_000), Map.of("payload_bytes", 2_000_000))));
-        String question = click("/queue?in=/&name=plain&do=get&count=500&ackmode=" + mode).body();
+        String question =
+                click("/queue?in=/&name=plain&do=get&count=500&ackmode=" + mode).body();
         assertThat(question).contains(verb + " up to 100 messages from plain?");
         assertThat(NODE.changes()).isEmpty();
         assertThat(page(press("/queue", question, "confirmed", "yes")))
@@ -113,7 +114,8 @@ class QuestionsTest extends WithoutBrowserTest {
     void aConfirmationHoldsOnlyForThePolicyAndTheHarmThatWereShown() throws Exception {
         previewFinds("mirrors_dropped", 2);
         String confirmation = confirmation(click(POLICY + "&do=save").body());
-        assertThat(click(POLICY.replace("pattern=x", "pattern=y") + confirmation).body())
+        assertThat(click(POLICY.replace("pattern=x", "pattern=y") + confirmation)
+                        .body())
                 .contains("has changed since you were asked");
         previewFinds("mirrors_dropped", 3);
         assertThat(click(POLICY + confirmation).body()).contains("Save, drop 3 mirrors");

@@ -33,10 +33,7 @@ class PolicyPreviewTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     | 'dead-letter-exchange':'d' | 'ha-mode':'all' | dead_letters_lost
                     'x-dead-letter-exchange':'d' | 'dead-letter-exchange':'d' | 'ha-mode':'all' |
                     | 'alternate-exchange':'a' | 'ha-mode':'all' | alternates_lost

@@ -68,7 +68,9 @@ class ClusterPage {
         model.addAttribute("nodes", nodes.stream().map(NodeRow::new).toList());
         model.addAttribute(
                 "nodeNames",
-                nodes.stream().map(node -> frame.cluster().shortName(node.name())).toList());
+                nodes.stream()
+                        .map(node -> frame.cluster().shortName(node.name()))
+                        .toList());
         return "cluster/page";
     }
 
@@ -121,7 +123,8 @@ class ClusterPage {
         } catch (BrokerRefusedException older) {
             return Question.of(title, "The node cannot tell which leaders would move.", "Rebalance", "/cluster");
         }
-        String leaders = Words.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
+        String leaders =
+                Words.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
         return new Question(
                 title,
                 List.of(leaders + " would move, each to a mirror in sync. No data is copied."),

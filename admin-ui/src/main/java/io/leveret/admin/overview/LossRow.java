@@ -42,8 +42,8 @@ public record LossRow(NodeLoss loss, String shortNode) {
     }
 
     public String barLabel() {
-        return loss.failOver() + " fail over, " + loss.nack() + " nack publishes, " + loss.loseMessages() + " lose unsynced messages, " + loss.unavailable()
-                + " unavailable";
+        return loss.failOver() + " fail over, " + loss.nack() + " nack publishes, " + loss.loseMessages()
+                + " lose unsynced messages, " + loss.unavailable() + " unavailable";
     }
 
     public String okWidth() {

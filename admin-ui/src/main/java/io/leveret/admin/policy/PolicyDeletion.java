@@ -70,8 +70,7 @@ final class PolicyDeletion {
             PolicyView present = queries.find(target.path(), PolicyView.class).orElse(null);
             PolicyPreview effects =
                     preview(() -> queries.ask(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
-            if (present != null
-                    || (effects != null && Preview.isHarmful(effects))) {
+            if (present != null || (effects != null && Preview.isHarmful(effects))) {
                 String lost = present == null
                         ? "The policy would apply again."
                         : "The present version would be replaced: " + settings(present) + ".";
@@ -91,7 +90,8 @@ final class PolicyDeletion {
         }
     }
 
-    private static Question question(String verb, Target target, String first, @Nullable PolicyPreview effects, Frame frame) {
+    private static Question question(
+            String verb, Target target, String first, @Nullable PolicyPreview effects, Frame frame) {
         String title = verb + " " + target.words() + "?";
         String button = verb + " " + target.kind();
         String back = "/" + target.page();
@@ -106,7 +106,8 @@ final class PolicyDeletion {
                                 + " would be dropped. The leaders keep their messages. "
                                 + "Mirrors that come back later start empty, and must be synchronised.");
         Preview.losses(effects).forEach(loss -> consequences.add(loss + "."));
-        return new Question(title, consequences, Preview.queues(effects, frame.cluster()), button + Preview.costs(effects), back);
+        return new Question(
+                title, consequences, Preview.queues(effects, frame.cluster()), button + Preview.costs(effects), back);
     }
 
     private static String settings(PolicyView policy) {

@@ -89,8 +89,8 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         List<String> queues = new ArrayList<>();
         preview.queues().stream()
                 .limit(QUEUES_SHOWN)
-                .forEach(change ->
-                        queues.add(change.name() + ": " + nodes(change.before(), cluster) + " → " + nodes(change.after(), cluster)));
+                .forEach(change -> queues.add(change.name() + ": " + nodes(change.before(), cluster) + " → "
+                        + nodes(change.after(), cluster)));
         if (preview.queues().size() > QUEUES_SHOWN) {
             queues.add("… and more");
         }

@@ -148,7 +148,8 @@ class QueuePage {
             flash.addFlashAttribute(
                     "done", outcome.has("confirmed") ? "Published and confirmed by the queue." : "Published.");
         } else {
-            flash.addFlashAttribute("unfinished", "The queue did not confirm the message. The queue may have it or not.");
+            flash.addFlashAttribute(
+                    "unfinished", "The queue did not confirm the message. The queue may have it or not.");
         }
     }
 
@@ -156,8 +157,8 @@ class QueuePage {
         String count = fields.getOrDefault("count", "1");
         int wanted = count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(FETCH_MAX, Integer.parseInt(count))) : 1;
         String mode = fields.getOrDefault("ackmode", "ack_requeue_true");
-        FetchRequest request = new FetchRequest(
-                wanted, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.PAYLOAD_BYTES_MAX);
+        FetchRequest request =
+                new FetchRequest(wanted, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.PAYLOAD_BYTES_MAX);
         if (!mode.endsWith("_requeue_true")) {
             beforeRemoving(in, name, mode, wanted).askUnlessConfirmed(fields);
         }

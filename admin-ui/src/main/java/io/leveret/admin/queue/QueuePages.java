@@ -85,7 +85,9 @@ class QueuePages {
         PageQuery query = PageQuery.of(request);
         TableList<ListedQueue> page = ListedQueue.page(
                 groups, group -> passesQuick(group, query.parameters()), order(query.value("sort")), request);
-        List<QueueRow> rows = queueList.rows(page.rows().stream().map(ListedQueue::key).toList()).stream()
+        List<QueueRow> rows = queueList
+                .rows(page.rows().stream().map(ListedQueue::key).toList())
+                .stream()
                 .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
         ColumnChoice columns = ColumnChoice.of("queues", OFFERED, request);

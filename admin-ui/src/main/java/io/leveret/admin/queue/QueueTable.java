@@ -67,7 +67,8 @@ final class QueueTable {
         html.open("th", "scope", "row", "role", "rowheader");
         html.element("a", row.name(), "href", row.link()).open("small");
         for (QueueRow.Feature feature : row.features()) {
-            html.element("abbr", feature.text(), "class", "tag", "title", feature.title()).text(" ");
+            html.element("abbr", feature.text(), "class", "tag", "title", feature.title())
+                    .text(" ");
         }
         String policy = row.queue().policy();
         if (policy == null) {

@@ -15,7 +15,8 @@ import java.util.Map;
  * @param gone queues that are lost forever: transient ones without a mirror
  * @param messagesLost the number of lost messages, as far as it is known
  */
-public record NodeLoss(String node, int leads, int failOver, int nack, int loseMessages, int away, int gone, long messagesLost) {
+public record NodeLoss(
+        String node, int leads, int failOver, int nack, int loseMessages, int away, int gone, long messagesLost) {
 
     public static NodeLoss of(String node, List<QueueSafety> queues) {
         Map<QueueSafety.Effect, Integer> counts = new EnumMap<>(QueueSafety.Effect.class);

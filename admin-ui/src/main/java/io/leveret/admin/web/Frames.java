@@ -50,7 +50,8 @@ class Frames implements ClusterCache {
     private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** How many queues of each vhost have each verdict, and the lists that this was computed from. */
-    private record Counted(List<QueueGroup> queues, ClusterState nodes, Map<String, Map<QueueSafety.Verdict, Long>> verdicts) {}
+    private record Counted(
+            List<QueueGroup> queues, ClusterState nodes, Map<String, Map<QueueSafety.Verdict, Long>> verdicts) {}
 
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
@@ -127,7 +128,8 @@ class Frames implements ClusterCache {
                             .collect(Collectors.groupingBy(
                                     queue -> queue.example().vhost(),
                                     Collectors.groupingBy(
-                                            queue -> QueueSafety.of(queue, nodes).verdict(),
+                                            queue ->
+                                                    QueueSafety.of(queue, nodes).verdict(),
                                             Collectors.summingLong(QueueGroup::size)))));
             counted.set(known);
         }

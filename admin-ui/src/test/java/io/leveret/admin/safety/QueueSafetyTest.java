@@ -103,7 +103,8 @@ class QueueSafetyTest {
         QueueView two = Samples.queue("q", 5, List.of(Samples.leader(N1), Samples.inSync(N2)), "ha");
         Map<String, Object> needsTwo = Map.of("effective_policy_definition", Map.of("ha-min-in-sync", 2));
         for (QueueView queue : List.of(with(two, needsTwo), with(two, Map.of("type", "quorum")))) {
-            List<QueueSafety> queues = List.of(QueueSafety.of(queue, WELL), QueueSafety.of(with(ON_ALL, needsTwo), WELL));
+            List<QueueSafety> queues =
+                    List.of(QueueSafety.of(queue, WELL), QueueSafety.of(with(ON_ALL, needsTwo), WELL));
             assertThat(Stream.of(N1, N2, N3).map(node -> NodeLoss.of(node, queues)))
                     .containsExactly(
                             new NodeLoss(N1, 2, 1, 1, 0, 0, 0, 0),

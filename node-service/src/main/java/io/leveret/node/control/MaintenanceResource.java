@@ -108,7 +108,8 @@ final class MaintenanceResource {
     }
 
     private Answer rebalancePlan() {
-        return Answer.of(resources.scope().planner().rebalancePlan(resources.cluster().image()));
+        return Answer.of(
+                resources.scope().planner().rebalancePlan(resources.cluster().image()));
     }
 
     private Answer rebalance(ControlRequest request) {

@@ -98,7 +98,8 @@ final class PolicyEffects {
             }
         }
         for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
-            effects.alternatesLost += hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
+            effects.alternatesLost +=
+                    hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
         }
         return effects.preview(usage);
     }

@@ -40,7 +40,8 @@ public final class PlacementForecast {
         Map<Long, String> leaders = new HashMap<>();
         queues.forEach(queue -> leaders.put(queue.incarnation(), String.valueOf(queue.leader())));
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
-        for (Move.Step step : Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), name -> 1)) {
+        for (Move.Step step :
+                Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), name -> 1)) {
             counts.computeIfAbsent(leaders.get(step.incarnation()), from -> new TreeMap<>())
                     .merge(step.to().value(), 1, Integer::sum);
         }
