@@ -438,6 +438,7 @@ class PlacementControllerTest {
         var moved = controller.rebalance(queue -> 1).toCompletableFuture();
         pass(30);
         assertThat(moved).isCompletedWithValue(6);
-        assertThat(forecast.rebalance(scene.image)).isEmpty();
+        assertThat(scene.image.load(n("B")).leaders()).isEqualTo(3);
+        assertThat(scene.image.load(n("C")).leaders()).isEqualTo(3);
     }
 }
