@@ -101,7 +101,7 @@ final class UpgradeVerbs {
     private static void drain(Call call) {
         call.say("Will put node " + call.node()
                 + " into maintenance mode. The node will no longer serve any client traffic!");
-        String path = MAINTENANCE + (call.has("--sync") ? "?sync=true" : "");
+        String path = MAINTENANCE + (call.has("sync") ? "?sync=true" : "");
         setMaintenance(call, "PUT", path);
         int seconds = Await.seconds(call, AWAIT_SECONDS);
         Await.until(seconds, () -> left(call.client().get(path)).isEmpty());
