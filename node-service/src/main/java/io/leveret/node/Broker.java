@@ -396,7 +396,7 @@ final class Broker {
     }
 
     /** In place of {@link #start}: see {@link Departure#run}. The caller closes this broker with {@link #abandon}. */
-    List<QueueName> leave(Duration within) throws IOException, InterruptedException {
+    Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
         return new Departure(store, replicas, abandoned).run(() -> startReplicas(meetCluster()), within);
     }

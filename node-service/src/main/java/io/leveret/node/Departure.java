@@ -11,11 +11,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes a node out of its cluster without the loss of a mirrored message. The node takes part in the cluster once more,
@@ -26,9 +29,11 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>Several nodes may leave at once, because each votes until its last step, and the metadata checks the queues again
- * when it applies LeaveCluster. One thread, which it blocks.
+ * when it applies LeaveCluster. Other nodes may fail during the handover, so that a queue needs this node again. The handover
+ * cannot be undone, so the caller then begins anew with another broker. One thread, which it blocks.
  */
 final class Departure {
+    private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
     private static final long LOOK_MILLIS = 200;
     private static final Duration MOVE_WITHIN = Duration.ofSeconds(15);
     private static final int NAMED_MAX = 5;
@@ -57,17 +62,19 @@ final class Departure {
     /**
      * Returns when no other node counts on this one.
      *
-     * @return the queues that the cluster has lost, because they were not mirrored
+     * @return the queues that the cluster has lost, because they were not mirrored; no list if the node must begin anew
      * @throws IllegalStateException says what was in the way when the time was over
      */
-    List<QueueName> run(Start start, Duration within) throws IOException, InterruptedException {
+    Optional<List<QueueName>> run(Start start, Duration within) throws IOException, InterruptedException {
         CompletableFuture<?> removed = store.removal().expect().toCompletableFuture();
         removed.whenComplete((done, refusal) -> ended.completeExceptionally(
                 Objects.requireNonNullElse(refusal, new IllegalStateException("this node has left"))));
         ended.orTimeout(within.toMillis(), TimeUnit.MILLISECONDS);
         try {
             start.run();
-            leave();
+            if (!leave()) {
+                return Optional.empty();
+            }
         } catch (ExecutionException e) {
             String why = removed.handle((done, refusal) -> refusal == null ? null : refusal.getMessage())
                     .getNow(ended.isDone() ? obstacle : String.valueOf(e.getMessage()));
@@ -78,17 +85,21 @@ final class Departure {
                         e);
             }
         }
-        return unmirrored;
+        return Optional.of(unmirrored);
     }
 
-    private void leave() throws InterruptedException, ExecutionException {
+    /** Returns false if a queue needs this node after the handover. */
+    private boolean leave() throws InterruptedException, ExecutionException {
         while (!isLast() && !(areQueuesSafe() && doesMajorityRemain())) {
             pause();
         }
+        LOG.info("other nodes have all mirrored queues of {}, so it hands its leaders over and leaves", self);
         await(replicas.stop(MOVE_WITHIN.toNanos()));
         while (!isLast() && store.cluster().node(self) != null) {
             if (areQueuesSafe()) {
                 proposeToLeave();
+            } else if (isAwaited()) {
+                return false;
             }
             pause();
         }
@@ -99,6 +110,16 @@ final class Departure {
         while (!isLast()) {
             pause();
         }
+        return true;
+    }
+
+    /** Whether a queue has no leader, or lacks messages of this node. A queue whose leader has just moved only needs a moment. */
+    private boolean isAwaited() {
+        return store.cluster().placements().values().stream()
+                .anyMatch(each -> each.isAbandoned(self)
+                        || (each.leader() == null
+                                && each.replica(self) != null
+                                && each.replicas().size() > 1));
     }
 
     private boolean isLast() {

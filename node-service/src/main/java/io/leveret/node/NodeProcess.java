@@ -396,11 +396,22 @@ final class NodeProcess implements NodeControl, MemberControl {
 
     private List<QueueName> leave() throws IOException, InterruptedException {
         withFolder(entry::claim);
+        long end = clock.nanoTime() + LEAVE_WITHIN.toNanos();
+        while (true) {
+            Optional<List<QueueName>> lost = tryToLeave(Duration.ofNanos(Math.max(0, end - clock.nanoTime())));
+            if (lost.isPresent()) {
+                return lost.get();
+            }
+            LOG.warn("other nodes failed while this one left, so it takes part again until its queues are safe");
+        }
+    }
+
+    private Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException {
         Broker leaving = new Broker(config, ownData, faults, version, tls, isPaused -> {});
         state.leaving();
         broker = leaving;
         try {
-            return leaving.leave(isStopAsked ? Duration.ZERO : LEAVE_WITHIN);
+            return leaving.leave(isStopAsked ? Duration.ZERO : within);
         } finally {
             leaving.abandon();
             broker = null;

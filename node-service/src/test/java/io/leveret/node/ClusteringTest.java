@@ -83,6 +83,37 @@ class ClusteringTest extends WholeNodesTest {
     }
 
     @Test
+    void aLeavingNodeComesBackForAQueueWhoseMirrorFailsDuringTheHandover() throws Exception {
+        Node a = new Node("a", Map.of());
+        Node b = new Node("b", Map.of(), a);
+        Node c = new Node("c", Map.of(), a);
+        atOnce(NodeProcess::startBroker, a, b, c);
+        c.fill("orders");
+        a.ask("PUT", "/policies/%2F/ha", "{'pattern':'','definition':{'ha-mode':'nodes','ha-params':['a','c']}}");
+        await().until(() -> b.store().cluster().load(a.address.name()).replicas() == 1);
+        Future<?> reset;
+        try (Connection connection = b.connect();
+                LoggedLines log = new LoggedLines()) {
+            // The handover waits a second for this consumer, which never acks.
+            connection.createChannel().basicConsume("orders", false, (tag, delivery) -> {}, tag -> {});
+            c.process.stopBroker();
+            reset = threads.submit(() -> c.process.reset(false));
+            log.await("so it hands its leaders over");
+            a.store().suspend(true);
+            await().until(() -> a.process.state().equals("paused"));
+            b.store()
+                    .propose(new ClusterCommand.NodeDown(
+                            a.address.name(), a.store().boot()));
+            await().until(() -> reset.isDone() || log.has("it takes part again"));
+        }
+        a.store().suspend(false);
+
+        assertThat(reset).succeedsWithin(Duration.ofSeconds(60));
+        b.awaitMembers("a", "b");
+        b.expectAll("orders");
+    }
+
+    @Test
     void aNodeThatStartsAloneAfterAForcedResetIsNotMixedUpWithItsFormerCluster() throws Exception {
         Node a = new Node("a", Map.of());
         Node b = new Node("b", Map.of(), a);

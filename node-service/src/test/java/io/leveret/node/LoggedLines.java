@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -17,12 +18,17 @@ final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoClose
 
     LoggedLines() {
         start();
+        logger.setLevel(Level.INFO);
         logger.addAppender(this);
     }
 
     @Override
     protected void append(ILoggingEvent event) {
         lines.add(event.getFormattedMessage());
+    }
+
+    boolean has(String part) {
+        return lines.stream().anyMatch(each -> each.contains(part));
     }
 
     void await(String part) {
@@ -32,5 +38,6 @@ final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoClose
     @Override
     public void close() {
         logger.detachAppender(this);
+        logger.setLevel(null);
     }
 }
