@@ -72,7 +72,7 @@ record DataFolder(Path path, @Nullable Lease lease) {
 
     /** Completes a reset that was interrupted, if there was one. The caller holds the lock. */
     void finishReset(Randomness randomness, NodeClock clock) throws IOException {
-        if (Files.exists(path.resolve(RESETTING))) {
+        if (FileTree.exists(path.resolve(RESETTING))) {
             FileTree.delete(MetadataFolder.in(path));
             FileTree.delete(path.resolve(JOURNAL));
             NodeIdentity.renew(path, randomness, clock);

@@ -93,6 +93,12 @@ final class Background implements ReleaseJob.Context {
     /** Recovers the segments, then the log, and begins a new log file. */
     RecoveryReport recover(RecoveryVisitor visitor) throws IOException {
         RecoveryStreams streams = new RecoveryStreams(visitor);
+        try {
+            // Recovery deletes files that others have replaced. After a kill the names of those may not be durable.
+            storage.syncFolder();
+        } catch (FsyncFailedException e) {
+            throw new IOException(e);
+        }
         manifest.read();
         LogRecovery recovery = new LogRecovery(storage, streams);
         recovery.find(manifest.released());

@@ -1,6 +1,7 @@
 package io.leveret.node.journal;
 
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,7 +39,7 @@ final class DiskStorage implements FileStorage {
     private final LinkedHashSet<DiskFile> open = new LinkedHashSet<>();
 
     DiskStorage(Path folder, int openFilesMax) throws IOException {
-        this.folder = Files.createDirectories(folder);
+        this.folder = FileTree.createFolders(folder);
         this.openFilesMax = openFilesMax;
     }
 

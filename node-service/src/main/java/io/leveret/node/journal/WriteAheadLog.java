@@ -50,11 +50,17 @@ final class WriteAheadLog {
         this.counters = counters;
     }
 
-    /** Adds the files that recovery found, and begins a new file after them. */
+    /**
+     * Adds the files that recovery found, and begins a new file after them. Its header declares them durable. After a kill
+     * their last records may be only in the page cache, so they are fsynced first.
+     */
     void start(List<WalFile> found, long sequence, long recoveredEnd) throws IOException {
         found.forEach(each -> files.put(each.sequence, each));
         durable = recoveredEnd;
         try {
+            for (WalFile each : found) {
+                force(each.file);
+            }
             begin(sequence, recoveredEnd, recoveredEnd);
         } catch (FsyncFailedException e) {
             throw new IOException(e);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,8 @@ public final class FolderLock implements AutoCloseable {
      * @throws IOException when another node has locked the folder
      */
     public static FolderLock take(Path folder) throws IOException {
-        Files.createDirectories(folder);
+        // The last process may have been killed between a rename and its fsync.
+        AtomicFile.fsyncFolder(FileTree.createFolders(folder));
         FileChannel channel =
                 FileChannel.open(folder.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;

@@ -6,12 +6,10 @@ import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.FolderLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -110,7 +108,7 @@ final class EpochFolder {
         copy(source.resolve(IDENTITY), target.resolve(IDENTITY));
         copy(source.resolve(METADATA), target.resolve(METADATA));
         Path journal = Files.createDirectory(target.resolve(JOURNAL));
-        if (Files.isDirectory(source.resolve(JOURNAL))) {
+        if (FileTree.isFolder(source.resolve(JOURNAL))) {
             JournalHandover.link(source.resolve(JOURNAL), journal);
         }
         AtomicFile.fsyncFolder(journal);
@@ -129,7 +127,7 @@ final class EpochFolder {
         TreeMap<String, String> state = new TreeMap<>();
         for (String part : PARTS) {
             for (Path each : FileTree.list(source.resolve(part))) {
-                if (!Files.isDirectory(each)) {
+                if (!FileTree.isFolder(each)) {
                     state.put(each.toString(), Files.size(each) + " " + Files.getLastModifiedTime(each));
                 }
             }
@@ -145,19 +143,9 @@ final class EpochFolder {
 
     private static void copy(Path from, Path to) throws IOException {
         for (Path each : FileTree.list(from)) {
-            Path target = to.resolve(from.relativize(each).toString());
-            Files.copy(each, target);
-            if (!Files.isDirectory(target)) {
-                try (FileChannel file = FileChannel.open(target, StandardOpenOption.WRITE)) {
-                    file.force(true);
-                }
-            }
+            Files.copy(each, to.resolve(from.relativize(each).toString()));
         }
-        for (Path each : FileTree.list(to)) {
-            if (Files.isDirectory(each)) {
-                AtomicFile.fsyncFolder(each);
-            }
-        }
+        FileTree.fsync(to);
     }
 
     /** Deletes what earlier owners have left. What cannot be deleted now is left to the next owner. */

@@ -1,6 +1,7 @@
 package io.leveret.node.standby;
 
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -82,8 +83,8 @@ final class LeaseFiles {
         file.force(false);
     }
 
-    /** Whether another process has begun the epoch after this one. */
-    boolean isFollowed(long epoch) {
-        return Files.exists(path(epoch + 1));
+    /** Whether another process has begun the epoch after this one. @throws IOException when the storage cannot tell */
+    boolean isFollowed(long epoch) throws IOException {
+        return FileTree.exists(path(epoch + 1));
     }
 }

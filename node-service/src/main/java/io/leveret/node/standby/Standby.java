@@ -1,9 +1,9 @@
 package io.leveret.node.standby;
 
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ public final class Standby {
 
     /** Whether the data in this folder belongs to processes that take turns. */
     public static boolean isUsed(Path data) throws IOException {
-        return Files.isDirectory(data) && EpochFolder.isIn(data);
+        return FileTree.isFolder(data) && EpochFolder.isIn(data);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class Standby {
      * @throws IllegalStateException when {@link #stop} was called
      */
     public Turn await(Runnable rehearsal) throws IOException, InterruptedException {
-        if (!Files.isDirectory(data)) {
+        if (!FileTree.isFolder(data)) {
             throw new IOException("the data folder " + data + " does not exist. Make it on the shared storage, once, so"
                     + " that storage which is not mounted is not taken for a new node");
         }

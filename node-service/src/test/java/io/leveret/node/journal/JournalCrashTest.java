@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs a journal step by step in one thread, on a disk that loses unsynced data, and crashes it at random operations,
- * also during recovery. A restart must find the state of one moment, which is not older than the last durable position.
+ * also during recovery. A crash is a power cut, or a kill, which leaves unsynced data to the next power cut. A restart must find the state of one moment, which is not older than the last durable position.
  * Every body must be there, and nothing may count as damaged.
  */
 class JournalCrashTest {
@@ -155,7 +155,11 @@ class JournalCrashTest {
         void recoverFrom(long durable) {
             boolean isUp = false;
             while (!isUp) {
-                storage.restart();
+                if (random.nextBoolean()) {
+                    storage.restart();
+                } else {
+                    storage.restartProcess();
+                }
                 if (random.nextInt(3) == 0) {
                     storage.crashAfter(random.nextInt(30));
                 }

@@ -97,7 +97,12 @@ final class SimulatedStorage implements FileStorage {
         unsyncable = name;
     }
 
-    /** The process starts again, and finds what the crash left. */
+    /** The process starts again after a kill. It finds everything, but what was not fsynced may still get lost. */
+    void restartProcess() {
+        operationsLeft = Long.MAX_VALUE;
+    }
+
+    /** The machine starts again after a power cut, and finds what the crash left. */
     void restart() {
         operationsLeft = Long.MAX_VALUE;
         int kept = random.nextInt(steps.size() + 1);

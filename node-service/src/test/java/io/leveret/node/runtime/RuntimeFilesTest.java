@@ -82,4 +82,10 @@ class RuntimeFilesTest {
         assertThat(watch.isLow()).isTrue();
         assertThat(watch.freeBytes()).isOne();
     }
+
+    @Test
+    void theNamesOfNewFoldersAreDurable() throws Exception {
+        assertThat(Fsyncs.during(() -> FileTree.createFolders(folder.resolve("data/journal"))))
+                .containsSubsequence(folder.toString(), folder.resolve("data").toString());
+    }
 }

@@ -125,4 +125,16 @@ class EpochFolderTest {
         assertThat(wait).failsWithin(60, TimeUnit.SECONDS).withThrowableThat().withMessageContaining("stopped while");
         assertThat(names()).isEqualTo(before);
     }
+
+    @Test
+    void aJournalThatCannotBeReadIsNotTakenForAMissingOne() throws IOException {
+        Path first = make(1);
+        fill(first, "first");
+        Path journal = first.resolve("journal");
+        Files.move(journal, first.resolve("elsewhere"));
+        Files.createSymbolicLink(journal, journal); // every look at it fails, also for root
+
+        assertThatThrownBy(() -> make(2)).isInstanceOf(IOException.class).hasMessageContaining("journal");
+        assertThat(first.resolve("elsewhere/log-0000000000000001")).hasContent("first");
+    }
 }

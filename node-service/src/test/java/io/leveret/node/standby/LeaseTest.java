@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,5 +98,18 @@ class LeaseTest {
         assertThat(LeaseRecord.parse(files.read(1)).isHeld()).isFalse();
         assertThatThrownBy(lease::checkWrite).isInstanceOf(IOException.class);
         assertThat(fatal).isEmpty();
+    }
+
+    @Test
+    void anOwnerThatCannotLookForItsSuccessorConfirmsNothing() throws IOException {
+        lease.renew();
+        Path next = folder.resolve("lease-00000002");
+        Files.createSymbolicLink(next, next); // every look at it fails, also for root
+
+        assertThatThrownBy(lease::checkDurable).isInstanceOf(IOException.class).hasMessageContaining("lease-00000002");
+        clock.advance(4);
+        lease.renew();
+        clock.advance(1);
+        assertThatThrownBy(lease::checkWrite).hasMessageContaining("not renewed in time");
     }
 }

@@ -6,8 +6,8 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class RosterFile {
         out.putText(roster.clusterId());
         out.putVar(roster.members().size());
         roster.members().forEach(each -> out.putText(each.toString()));
-        Files.createDirectories(folder);
+        FileTree.createFolders(folder);
         new AtomicFile(path).write(out.sealed());
     }
 }

@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Compares a starting node with what the cluster has recorded of it, because a boot must never be used twice. */
@@ -15,7 +15,7 @@ final class BootCheck {
     /** @throws IOException when an earlier start has found that the data is an old copy */
     static void beforeStart(MetadataSettings settings) throws IOException {
         Path note = settings.folder().resolve(OUTDATED);
-        if (Files.exists(note)) {
+        if (FileTree.exists(note)) {
             throw new IOException(
                     "the data of this node is an old copy: " + settings.node() + " has run since the copy was made."
                             + " Delete the data folder, and the node gets its mirrored queues from the others. To use the copy with its old messages, delete the file "

@@ -67,7 +67,7 @@ public final class Comeback {
      */
     public void prepare(Standing cluster, UUID storeId, Map<Long, Long> held) throws IOException {
         Path group = GroupFormation.groupFolder(settings, generation());
-        boolean isRepeated = Files.exists(formerLog);
+        boolean isRepeated = FileTree.exists(formerLog);
         ClusterImage own = StoredLog.image(log());
         if (own.node(settings.node()) != null && !storeId.equals(cluster.storeId())) {
             throw refusal(cluster, "that cluster has forgotten or replaced this node, or never knew it");
@@ -107,7 +107,7 @@ public final class Comeback {
             }
             lines.add(new Line(each, there == null ? Fate.ABANDONED : Fate.MERGING, messages, 0));
         }
-        if (!unknown.isEmpty() && !Files.exists(folder.resolve(CONSENT))) {
+        if (!unknown.isEmpty() && !FileTree.exists(folder.resolve(CONSENT))) {
             throw refusal(
                     cluster,
                     "that cluster does not know this node's copies of "
@@ -130,7 +130,7 @@ public final class Comeback {
      * @return whether that ends a return
      */
     public boolean caughtUp() throws IOException {
-        boolean isReturn = Files.exists(formerLog);
+        boolean isReturn = FileTree.exists(formerLog);
         if (isReturn) {
             discard(formerLog);
             Files.deleteIfExists(folder.resolve(CONSENT));
@@ -140,7 +140,7 @@ public final class Comeback {
 
     /** Takes the former log back, if the node has not caught up. A part of the new log would not name all its queues. */
     void undo() throws IOException {
-        if (Files.exists(formerLog)) {
+        if (FileTree.exists(formerLog)) {
             Path group = GroupFormation.groupFolder(settings, generation());
             discard(group);
             move(formerLog, group);
@@ -149,7 +149,7 @@ public final class Comeback {
 
     /** The log that describes the journal. */
     Path log() throws IOException {
-        return Files.exists(formerLog) ? formerLog : GroupFormation.groupFolder(settings, generation());
+        return FileTree.exists(formerLog) ? formerLog : GroupFormation.groupFolder(settings, generation());
     }
 
     /** The first boot of this node in a generation. A cluster that does not know this boot has another history. */
@@ -187,8 +187,8 @@ public final class Comeback {
     }
 
     private void move(Path from, Path to) throws IOException {
-        if (Files.exists(from)) {
-            Files.createDirectories(folder.resolve(ASIDE));
+        if (FileTree.exists(from)) {
+            FileTree.createFolders(folder.resolve(ASIDE));
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.fsyncFolder(folder.resolve(ASIDE));
             AtomicFile.fsyncFolder(folder);

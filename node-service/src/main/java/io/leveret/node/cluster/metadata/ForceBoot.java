@@ -51,7 +51,7 @@ public final class ForceBoot {
         finish(settings);
         new Comeback(settings).undo();
         int generation = GenerationFile.read(settings.folder());
-        if (!Files.exists(configuration(GroupFormation.groupFolder(settings, generation)))) {
+        if (!FileTree.exists(configuration(GroupFormation.groupFolder(settings, generation)))) {
             throw new IOException("this node has no metadata to continue with");
         }
         Set<NodeName> all = new TreeSet<>(forgotten);
@@ -97,8 +97,8 @@ public final class ForceBoot {
      * @return the image of the first attempt, if the start was interrupted
      */
     public static ClusterImage begin(Path folder, ClusterImage image) throws IOException {
-        Path file = Files.createDirectories(folder.resolve(IMAGES)).resolve(image.generation() + ".image");
-        if (!Files.exists(file)) {
+        Path file = FileTree.createFolders(folder.resolve(IMAGES)).resolve(image.generation() + ".image");
+        if (!FileTree.exists(file)) {
             new AtomicFile(file).write(ImageBytes.encode(image));
         }
         return read(file);
@@ -139,7 +139,7 @@ public final class ForceBoot {
         int generation = GenerationFile.read(settings.folder());
         Path next = GroupFormation.groupFolder(settings, generation);
         Path former = GroupFormation.groupFolder(settings, generation - 1);
-        if (generation == 0 || Files.exists(next) || !Files.exists(configuration(former))) {
+        if (generation == 0 || FileTree.exists(next) || !FileTree.exists(configuration(former))) {
             return;
         }
         LOG.warn("this node continues alone in generation {}", generation);

@@ -1,9 +1,9 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class GroupFormation {
 
     /** Whether this node has become a voter with its data; null when there is no data. */
     static @Nullable Boolean begun(MetadataSettings settings, int generation) throws IOException {
-        if (!Files.isDirectory(groupFolder(settings, generation))) {
+        if (!FileTree.isFolder(groupFolder(settings, generation))) {
             return null;
         }
         return !isNoted(settings.folder(), EMPTY);

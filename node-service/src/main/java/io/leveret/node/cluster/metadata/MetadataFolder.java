@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.metadata;
 
+import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,22 +17,27 @@ public final class MetadataFolder {
 
     /** Whether the node has begun a Raft log, in any cluster. */
     public static boolean hasLog(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!FileTree.isFolder(folder)) {
             return false;
         }
         try (Stream<Path> files = Files.list(folder)) {
-            return files.anyMatch(each -> Files.isDirectory(each.resolve("current")));
+            for (Path each : files.toList()) {
+                if (FileTree.isFolder(each) && FileTree.isFolder(each.resolve("current"))) {
+                    return true;
+                }
+            }
         }
+        return false;
     }
 
     /** Whether the node has given up its log and waits for that of its cluster. Its journal still has its messages. */
     public static boolean awaitsLog(Path folder) throws IOException {
-        return !hasLog(folder) && (GroupFormation.isLost(folder) || Files.exists(Comeback.formerLog(folder)));
+        return !hasLog(folder) && (GroupFormation.isLost(folder) || FileTree.exists(Comeback.formerLog(folder)));
     }
 
     /** Makes the next start of a store without data wait for a cluster that exists, and never form one. */
     public static void prepareToJoin(Path folder) throws IOException {
-        Files.createDirectories(folder);
+        FileTree.createFolders(folder);
         GroupFormation.joining(folder);
     }
 
@@ -53,7 +59,7 @@ public final class MetadataFolder {
      * all queues, because that log names none.
      */
     static void checkOwner(MetadataSettings settings, int generation) throws IOException {
-        if (hasLog(settings.folder()) && !Files.isDirectory(GroupFormation.groupFolder(settings, generation))) {
+        if (hasLog(settings.folder()) && !FileTree.isFolder(GroupFormation.groupFolder(settings, generation))) {
             throw new IOException(
                     "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
                             + " node with the secret or cookie that it had before, or with an empty data folder");

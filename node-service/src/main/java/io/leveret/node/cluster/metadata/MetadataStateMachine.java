@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FileTree;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -77,31 +78,22 @@ final class MetadataStateMachine extends BaseStateMachine {
                             super.initialize(server, groupId, raftStorage);
                             removeFailedInstalls(raftStorage.getStorageDir().getTmpDir());
                             storage.init(raftStorage);
+                            RaftFsyncs.recovered(raftStorage.getStorageDir());
+                            RaftFsyncs.guardInstalls(server.getDivision(groupId), raftStorage.getStorageDir(), faults);
                             load(raftStorage.getStorageDir().getStateMachineDir());
                         },
                         IOException.class);
     }
 
     private static void removeFailedInstalls(File folder) throws IOException {
-        if (!folder.isDirectory()) {
+        if (!FileTree.isFolder(folder.toPath())) {
             return;
         }
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(folder.toPath(), "snapshot-*")) {
             for (Path each : leftovers) {
-                removeTree(each);
+                FileTree.delete(each);
             }
         }
-    }
-
-    private static void removeTree(Path path) throws IOException {
-        if (Files.isDirectory(path)) {
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
-                for (Path each : children) {
-                    removeTree(each);
-                }
-            }
-        }
-        Files.deleteIfExists(path);
     }
 
     private void load(File folder) throws IOException {
@@ -132,7 +124,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private static void refuseUnreadableSnapshots(File folder) throws IOException {
         String[] files = folder.list((parent, name) ->
                 SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
-        if (files != null && files.length > 0) {
+        if (files == null || files.length > 0) {
             throw new IOException("the metadata snapshots in " + folder + " cannot be read");
         }
     }

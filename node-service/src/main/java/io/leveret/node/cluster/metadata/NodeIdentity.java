@@ -4,10 +4,10 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -40,7 +40,7 @@ public final class NodeIdentity {
      * @throws IOException when the file cannot be written, or is damaged
      */
     public static NodeIdentity raise(Path folder, Randomness randomness, NodeClock clock) throws IOException {
-        Files.createDirectories(folder);
+        FileTree.createFolders(folder);
         AtomicFile file = new AtomicFile(folder.resolve(FILE));
         Optional<byte[]> bytes = file.read();
         if (bytes.isPresent()) {

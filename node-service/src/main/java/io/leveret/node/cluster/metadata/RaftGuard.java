@@ -4,6 +4,8 @@ import java.security.MessageDigest;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -20,9 +22,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  *
  * @param password the group that a caller must name to get the list
  * @param answering runs with each answer of this node, which may tell that an entry is on its disk
+ * @param promising runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
  * @param changing hears of a request to change the voters before Ratis does, and must check its group
  */
-record RaftGuard(RaftGroupId password, Runnable answering, Consumer<SetConfigurationRequestProto> changing)
+record RaftGuard(RaftGroupId password, Runnable answering, Runnable promising, Consumer<SetConfigurationRequestProto> changing)
         implements ServerInterceptor {
     static final String REFUSAL = "not a node of this cluster";
 
@@ -32,6 +35,9 @@ record RaftGuard(RaftGroupId password, Runnable answering, Consumer<SetConfigura
         ServerCall<Q, A> watched = new SimpleForwardingServerCall<>(call) {
             @Override
             public void sendMessage(A message) {
+                if (isPromise(message)) {
+                    promising.run();
+                }
                 answering.run();
                 super.sendMessage(message);
             }
@@ -59,6 +65,11 @@ record RaftGuard(RaftGroupId password, Runnable answering, Consumer<SetConfigura
                 }
             }
         };
+    }
+
+    private static boolean isPromise(Object answer) {
+        return answer instanceof InstallSnapshotReplyProto
+                || (answer instanceof RequestVoteReplyProto vote && vote.getServerReply().getSuccess());
     }
 
     private boolean isAllowed(Object message) {

@@ -133,6 +133,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
                     candidacy.review();
                     answering.run();
                 },
+                () -> RaftFsyncs.renamed(server, groupId),
                 this::changing);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
         MetadataSettings.Tls tls = settings.tls();

@@ -36,4 +36,14 @@ final class RatisInternals {
             throw new IllegalStateException("this version of Ratis has no field " + name, e);
         }
     }
+
+    static void set(Object of, String name, Object value) {
+        try {
+            Field field = of.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            field.set(of, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Ratis has no field " + name, e);
+        }
+    }
 }

@@ -8,10 +8,10 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsListener;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Worker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -94,7 +94,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
         this.faults = faults;
         this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
-        Files.createDirectories(settings.folder());
+        FileTree.createFolders(settings.folder());
         BootCheck.beforeStart(settings);
         ForceBoot.finish(settings);
         int generation = GenerationFile.read(settings.folder());
