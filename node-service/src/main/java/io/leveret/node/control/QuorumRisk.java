@@ -69,6 +69,6 @@ record QuorumRisk(String reason, List<QueuePlacement> queues, boolean isLasting)
         long left = queue.inSync().stream()
                 .filter(each -> !each.equals(node) && image.isLive(each))
                 .count();
-        return left < policy.neededInSync(definition, image.nodes().size());
+        return left < policy.neededInSync(definition, image.dataNodeCount());
     }
 }

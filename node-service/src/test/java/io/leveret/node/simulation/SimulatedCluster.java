@@ -191,7 +191,7 @@ final class SimulatedCluster {
     }
 
     LeaderSettings settings() {
-        return new LeaderSettings(inSyncMin, isAutomatic, 2, 1 << 20, mirrorDeadline);
+        return new LeaderSettings(inSyncMin, false, isAutomatic, 2, 1 << 20, mirrorDeadline);
     }
 
     PlannedMove.Times moveTimes() {

@@ -39,7 +39,7 @@ public record MirroringPolicy(
         return new MirroringPolicy(HaMode.EXACTLY, copies, List.of(), true, 0, false, false, copies / 2 + 1, true);
     }
 
-    /** How many replicas must be in sync for a publish to this queue, in a cluster of so many nodes. */
+    /** How many replicas must be in sync for a publish to this queue, in a cluster of so many data nodes. */
     public int neededInSync(QueueDefinition queue, int members) {
         // A smaller cluster has fewer copies of a quorum queue, and needs more than half of those.
         return queue.isQuorum() ? Math.min(minInSync, members / 2 + 1) : minInSync;

@@ -17,7 +17,7 @@ public final class Message {
     /**
      * @param header property flags and property list of the content header, exactly as on the wire (AMQP 0-9-1
      *     §4.2.6.1), without class, weight and body size
-     * @param isPersistent whether delivery-mode is 2, which the decoder already knows
+     * @param isPersistent whether a durable queue stores it: delivery-mode is 2, or see {@link #persistent}
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
         this(exchange, routingKey, header, body, isPersistent, null);
@@ -44,6 +44,11 @@ public final class Message {
      */
     public Message withOrigin(@Nullable Origin named) {
         return new Message(exchange, routingKey, header, body, isPersistent, named);
+    }
+
+    /** The same message, to be stored whatever its delivery-mode. Its properties stay as they were published. */
+    public Message persistent() {
+        return new Message(exchange, routingKey, header, body, true, origin);
     }
 
     public String exchange() {

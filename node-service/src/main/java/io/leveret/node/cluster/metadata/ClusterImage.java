@@ -115,6 +115,11 @@ public final class ClusterImage {
                 .toList();
     }
 
+    /** How many nodes are no witnesses, whether they run or not. */
+    public int dataNodeCount() {
+        return (int) nodes().values().stream().filter(each -> !each.isWitness()).count();
+    }
+
     public boolean isLive(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isLive();

@@ -29,6 +29,8 @@ final class AssignedReplicas {
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
 
     private int nextLoop;
+    /** The majority of a quorum queue depends on it. */
+    private int dataNodes;
 
     AssignedReplicas(ReplicaContext context, ReplicaRegistry replicas, List<ReplicaLoop> loops) {
         this.self = context.store.localNode();
@@ -51,7 +53,7 @@ final class AssignedReplicas {
 
     /** Follows a change of the metadata. */
     void apply(ClusterDelta delta, ClusterImage image) {
-        if (delta.isReload()) {
+        if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodes)) {
             reload(image);
             return;
         }
@@ -69,6 +71,7 @@ final class AssignedReplicas {
     }
 
     private void reload(ClusterImage image) {
+        dataNodes = image.dataNodeCount();
         context.numbers(NodeNumbers.of(image));
         placeAll(new ReplicaSets(image), image);
         image.definitions().vhosts().keySet().forEach(vhost -> configure(vhost, image));
@@ -141,6 +144,6 @@ final class AssignedReplicas {
                 definition,
                 policies.forQueue(image.definitions(), definition),
                 context.settings,
-                image.nodes().size());
+                dataNodes);
     }
 }

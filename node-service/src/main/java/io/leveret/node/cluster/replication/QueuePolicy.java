@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of a queue that follow from its arguments and its policy. */
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy) {
-    /** @param nodes the number of nodes in the cluster */
+    /** @param nodes the number of nodes that hold queues, running or not */
     static QueuePolicy of(QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int nodes) {
         return new QueuePolicy(
                 QueueSettings.of(definition.arguments(), policy.definition()),
@@ -27,10 +27,11 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
         LeaderSettings otherwise = LeaderSettings.DEFAULT;
         if (mirroring == null) {
             return new LeaderSettings(
-                    1, true, otherwise.syncBatchMessages(), otherwise.syncBatchBytes(), settings.mirrorDeadlineNanos());
+                    1, false, true, otherwise.syncBatchMessages(), otherwise.syncBatchBytes(), settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
                 mirroring.neededInSync(definition, nodes),
+                definition.isQuorum(),
                 mirroring.isSyncAutomatic(),
                 mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : otherwise.syncBatchMessages(),
                 otherwise.syncBatchBytes(),

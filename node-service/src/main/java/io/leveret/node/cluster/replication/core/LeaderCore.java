@@ -49,6 +49,9 @@ public final class LeaderCore implements QueueLog {
     private final Consumer<Event> onCommitted;
 
     private LeaderSettings settings;
+    /** How many replicas must be in sync for a confirm. */
+    private int inSyncNeeded;
+
     private @Nullable OriginChannel latest;
     private boolean isRefusing;
 
@@ -77,6 +80,7 @@ public final class LeaderCore implements QueueLog {
         this.handover = Handover.of(state, placement);
         this.state = state;
         this.settings = settings;
+        this.inSyncNeeded = settings.inSyncMin();
         this.output = output;
         this.metadata = metadata;
         this.rules = rules;
@@ -153,7 +157,7 @@ public final class LeaderCore implements QueueLog {
         } else if (isRefusing) {
             refuse(message);
         } else if (message instanceof OriginMessage.Publish publish) {
-            publish(publish);
+            publish(settings.isQuorum() ? publish.persistent() : publish);
         } else if (message instanceof OriginMessage.Open open) {
             open(open);
         } else if (message instanceof OriginMessage.Settle settle) {
@@ -322,6 +326,7 @@ public final class LeaderCore implements QueueLog {
         }
         boolean hasNewBoots = !next.boots().equals(inSync.placement().boots());
         inSync.placement(next);
+        countNeeded();
         if (hasNewBoots) {
             closeFormerChannels();
         }
@@ -332,6 +337,16 @@ public final class LeaderCore implements QueueLog {
     public void configure(LeaderSettings next) {
         mirrors.configure(next);
         settings = next;
+        countNeeded();
+    }
+
+    /**
+     * The majority of a quorum queue grows with the cluster, but only as its new replicas come into sync. Otherwise it would
+     * refuse publishes while they copy its backlog.
+     */
+    private void countNeeded() {
+        int reached = Math.max(inSyncNeeded, inSync.placement().inSyncCount());
+        inSyncNeeded = settings.isQuorum() ? Math.min(settings.inSyncMin(), reached) : settings.inSyncMin();
     }
 
     /** Proposes what is due, and looks for late mirrors. Call it about ten times within the mirror deadline. */
@@ -429,7 +444,7 @@ public final class LeaderCore implements QueueLog {
         }
         boolean hasAdvanced = log.advance(onCommitted);
         if (!byReceived.isEmpty() || !byDurable.isEmpty()) {
-            boolean isEnough = placement.inSyncCount() >= settings.inSyncMin();
+            boolean isEnough = placement.inSyncCount() >= inSyncNeeded;
             byReceived.release(log.committed(), isEnough, output);
             byDurable.release(log.durable(), isEnough, output);
         }

@@ -47,6 +47,13 @@ public sealed interface OriginMessage {
             implements ToLeader {
         /** The message was published before under another number, so no leader can know whether it was delivered. */
         static final long BEFORE_ALL_EPOCHS = -1;
+
+        /** The same publish for a queue that stores every message. */
+        Publish persistent() {
+            return message.isPersistent()
+                    ? this
+                    : new Publish(channel, epoch, session, number, floor, firstEpoch, message.persistent());
+        }
     }
 
     /**

@@ -96,6 +96,29 @@ class LeaderCoreTest {
         assertThat(it.taken()).containsExactly("nack 1..1");
     }
 
+    private static LeaderSettings quorumOf(int majority) {
+        return new LeaderSettings(majority, true, true, 2, 1 << 20, LeaderFixture.DEADLINE);
+    }
+
+    @Test
+    void aQuorumQueueConfirmsATransientMessageOnlyAfterTheFsync() {
+        LeaderFixture it = new LeaderFixture(quorumOf(1), Rules.ALL);
+        it.publish(1, false);
+        it.core.advance();
+        assertThat(it.taken()).isEmpty();
+        it.fsync();
+        assertThat(it.taken()).containsExactly("ack 1..1");
+    }
+
+    @Test
+    void aQuorumQueueGoesOnWhileTheNewReplicasOfAGrownClusterCatchUp() {
+        LeaderFixture it = new LeaderFixture(quorumOf(1), Rules.ALL);
+        it.core.configure(quorumOf(2));
+        it.publish(1, true);
+        it.fsync();
+        assertThat(it.taken()).containsExactly("ack 1..1");
+    }
+
     @Test
     void aPublishOutsideItsSessionIsIgnored() {
         LeaderFixture it = leader();
@@ -382,7 +405,7 @@ class LeaderCoreTest {
 
     @Test
     void aBackfillIsBoundedByAllBytesOfItsMessages() {
-        LeaderFixture it = new LeaderFixture(new LeaderSettings(1, true, 100, 1 << 20, 1), Rules.ALL, 2);
+        LeaderFixture it = new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 1), Rules.ALL, 2);
         for (int number = 1; number <= 5; number++) {
             Message message = new Message("x", "q", new byte[400_000], new byte[0], true);
             it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message));

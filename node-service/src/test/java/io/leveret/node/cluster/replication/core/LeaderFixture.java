@@ -73,11 +73,11 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     static LeaderSettings manualSync() {
-        return new LeaderSettings(1, false, 2, 1 << 20, DEADLINE);
+        return new LeaderSettings(1, false, false, 2, 1 << 20, DEADLINE);
     }
 
     static LeaderSettings settings(int inSyncMin) {
-        return new LeaderSettings(inSyncMin, true, 2, 1 << 20, DEADLINE);
+        return new LeaderSettings(inSyncMin, false, true, 2, 1 << 20, DEADLINE);
     }
 
     List<String> taken() {
