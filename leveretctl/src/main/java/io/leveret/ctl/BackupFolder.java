@@ -1,6 +1,5 @@
 package io.leveret.ctl;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -21,10 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The files of a backup, which docs/backup.md describes. The checksums are written last, and make it complete. */
 final class BackupFolder {
@@ -32,7 +35,8 @@ final class BackupFolder {
     private static final String MANIFEST = "manifest.json";
     private static final String SUMS = "SHA256SUMS";
     private static final String GAP = "  ";
-    private static final int FORMAT = 1;
+    /** Format 1 has no delayed messages and none of more than 32 MiB, and is otherwise the same. */
+    private static final int FORMAT = 2;
 
     private final Path folder;
     private final Map<String, String> sums = new LinkedHashMap<>();
@@ -42,18 +46,43 @@ final class BackupFolder {
     }
 
     /** What a backup contains. @param id tells a cluster whether it has restored this backup before */
-    record Manifest(int format, String id, String finished, List<SavedQueue> queues) {}
+    record Manifest(int format, String id, String finished, List<SavedQueue> queues) {
+        private long messages() {
+            return queues.stream().mapToLong(SavedQueue::messages).sum();
+        }
+
+        String content() {
+            return "the definitions, and " + messages() + " messages in " + queues.size() + " queues";
+        }
+
+        ObjectNode counts(String result) {
+            return Texts.NODES
+                    .objectNode()
+                    .put("result", result)
+                    .put("queues", queues.size())
+                    .put("messages", messages());
+        }
+    }
 
     /** A queue whose messages are in a file. */
     record SavedQueue(String vhost, String name, String file, long messages) {}
 
     /** Makes the folder, which must be new or empty. */
     void create() throws IOException {
-        Files.createDirectories(folder);
+        createFolders(folder.toAbsolutePath());
         try (Stream<Path> files = Files.list(folder)) {
             if (files.findAny().isPresent()) {
                 throw CtlFailure.error(CtlFailure.DATA, folder + " is not empty. Give each backup a new folder.");
             }
+        }
+    }
+
+    private void createFolders(Path wanted) throws IOException {
+        Path parent = wanted.getParent();
+        if (parent != null && !Files.isDirectory(wanted)) {
+            createFolders(parent);
+            Files.createDirectories(wanted);
+            fsync(parent);
         }
     }
 
@@ -63,24 +92,21 @@ final class BackupFolder {
         try (FileChannel file = newFile(name)) {
             OutputStream out = new DigestOutputStream(Channels.newOutputStream(file), digest);
             while (values.hasNext()) {
-                out.write(ControlClient.JSON.writeValueAsBytes(values.next()));
+                ControlClient.JSON.writeValue(out, values.next());
                 out.write('\n');
             }
             file.force(true);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         }
         sums.put(name, HexFormat.of().formatHex(digest.digest()));
     }
 
     /** Makes the backup complete and durable. */
-    void finish(List<SavedQueue> queues) throws IOException {
-        write(
-                MANIFEST,
-                List.of(new Manifest(
-                                FORMAT,
-                                UUID.randomUUID().toString(),
-                                Instant.now().toString(),
-                                queues))
-                        .iterator());
+    Manifest finish(List<SavedQueue> queues) throws IOException {
+        Manifest manifest =
+                new Manifest(FORMAT, UUID.randomUUID().toString(), Instant.now().toString(), queues);
+        write(MANIFEST, List.of(manifest).iterator());
         String lines = sums.entrySet().stream()
                 .map(each -> each.getValue() + GAP + each.getKey() + "\n")
                 .collect(Collectors.joining());
@@ -88,10 +114,15 @@ final class BackupFolder {
             Channels.newOutputStream(file).write(lines.getBytes(StandardCharsets.UTF_8));
             file.force(true);
         }
+        fsync(folder);
+        return manifest;
+    }
+
+    private void fsync(Path directory) throws IOException {
         // Windows cannot open a folder.
         if (isPosix()) {
-            try (FileChannel directory = FileChannel.open(folder)) {
-                directory.force(true);
+            try (FileChannel names = FileChannel.open(directory)) {
+                names.force(true);
             }
         }
     }
@@ -125,8 +156,9 @@ final class BackupFolder {
         }
         check(MANIFEST);
         JsonNode json = read(MANIFEST);
-        if (json.path("format").asInt(0) != FORMAT) {
-            throw unusable("it has format " + json.path("format") + ", and this version reads format " + FORMAT);
+        int format = json.path("format").asInt(0);
+        if (format < 1 || format > FORMAT) {
+            throw unusable("it has format " + json.path("format") + ", and this version reads formats 1 to " + FORMAT);
         }
         for (String name : sums.keySet()) {
             check(name);
@@ -160,12 +192,22 @@ final class BackupFolder {
         return ControlClient.JSON.readTree(Files.readAllBytes(folder.resolve(name)));
     }
 
-    /** Reads the messages of a queue, one page at a time. */
-    void forEachPage(SavedQueue queue, Consumer<JsonNode> action) throws IOException {
-        try (BufferedReader lines = Files.newBufferedReader(folder.resolve(queue.file()))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                action.accept(ControlClient.JSON.readTree(line));
+    /**
+     * Reads the messages of a queue, one page at a time.
+     *
+     * @param goesOn gets the number of a page's first message, from 1, and the page; false ends the reading
+     */
+    void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> goesOn) throws IOException {
+        try (JsonParser pages = ControlClient.JSON.parser(Files.newInputStream(folder.resolve(queue.file())))) {
+            for (long first = 1; pages.nextToken() != null; ) {
+                JsonNode page = Json.read(pages);
+                if (!goesOn.test(first, page)) {
+                    return;
+                }
+                first += page.size();
             }
+        } catch (JacksonException e) {
+            throw new IOException(queue.file() + " cannot be read", e);
         }
     }
 

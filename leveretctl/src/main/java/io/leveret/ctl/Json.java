@@ -1,6 +1,8 @@
 package io.leveret.ctl;
 
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -11,6 +13,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
@@ -42,8 +45,13 @@ final class Json {
         }
     }
 
-    /** The parser limits the depth. */
-    private static JsonNode read(JsonParser in) {
+    /** For a sequence of values. Closing it closes the stream. */
+    JsonParser parser(InputStream in) {
+        return factory.createParser(ObjectReadContext.empty(), in);
+    }
+
+    /** The value that begins at the current token. The parser limits the depth. */
+    static JsonNode read(JsonParser in) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (in.currentToken()) {
             case START_OBJECT -> {
@@ -76,10 +84,16 @@ final class Json {
 
     byte[] writeValueAsBytes(@Nullable Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        writeValue(bytes, value);
+        return bytes.toByteArray();
+    }
+
+    /** Leaves the stream open. */
+    void writeValue(OutputStream bytes, @Nullable Object value) {
         try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), bytes)) {
+            out.configure(StreamWriteFeature.AUTO_CLOSE_TARGET, false);
             write(out, value);
         }
-        return bytes.toByteArray();
     }
 
     String writeValueAsString(@Nullable Object value) {

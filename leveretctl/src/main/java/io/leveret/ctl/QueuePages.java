@@ -2,21 +2,14 @@ package io.leveret.ctl;
 
 import io.leveret.ctl.ControlClient.Answer;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The messages of one queue in a running cluster, page by page. A queue that does not exist has none. */
 final class QueuePages implements Iterator<JsonNode> {
-    private static final int GONE = 410;
-    /** The node has done nothing, so the request may be repeated. */
-    private static final int UNAVAILABLE = 503;
-
-    private static final int AWAIT_SECONDS = 60;
-
-    private final Call call;
-    private final String vhost;
-    private final String name;
+    private final BackupQueue queue;
     private final String advice;
     private JsonNode cursor = Texts.NODES.objectNode();
     private JsonNode page = Texts.NODES.arrayNode();
@@ -24,21 +17,63 @@ final class QueuePages implements Iterator<JsonNode> {
 
     /** @param advice what an operator should do after a failure */
     QueuePages(Call call, String vhost, String name, String advice) {
-        this.call = call;
-        this.vhost = vhost;
-        this.name = name;
+        this.queue = new BackupQueue(call, vhost, name);
         this.advice = advice;
     }
 
     @Override
     public boolean hasNext() {
         while (page.isEmpty() && cursor.isObject()) {
-            Answer answer = ask("read", cursor);
-            JsonNode body = answer.status() == GONE ? Texts.NODES.objectNode() : accepted(answer, "read");
-            page = body.path("messages");
-            cursor = body.path("next");
+            JsonNode answer = read(0);
+            if (!answer.path("messages").path(0).has("part") || join(answer)) {
+                page = answer.path("messages");
+                cursor = answer.path("next");
+            }
         }
         return !page.isEmpty();
+    }
+
+    /** Adds the other parts to the large message of this answer. False if it has left the queue meanwhile. */
+    private boolean join(JsonNode answer) {
+        ObjectNode message = (ObjectNode) answer.path("messages").path(0);
+        long size = message.remove("part").path("size").asLong(0);
+        ArrayNode pieces = (ArrayNode) message.path("body");
+        for (long offset = bytes(pieces); offset < size; offset = bytes(pieces)) {
+            JsonNode more = read(offset);
+            JsonNode same = more.path("messages").path(0);
+            if (!same.has("part") || !idOf(more).equals(idOf(answer))) {
+                return false;
+            }
+            pieces.addAll((ArrayNode) same.path("body"));
+        }
+        return true;
+    }
+
+    /** A large message is alone on its page, so the next page begins after its id. */
+    private static JsonNode idOf(JsonNode answer) {
+        return answer.path("next").path("after");
+    }
+
+    /** The number of bytes in pieces of Base64. */
+    static long bytes(Iterable<JsonNode> pieces) {
+        long bytes = 0;
+        for (JsonNode piece : pieces) {
+            String text = piece.asString("");
+            bytes += text.length() / 4 * 3L - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
+        }
+        return bytes;
+    }
+
+    private JsonNode read(long offset) {
+        Answer answer = queue.ask("read?offset=" + offset, cursor);
+        if (answer.status() == BackupQueue.GONE) {
+            return Texts.NODES.objectNode();
+        }
+        String fault = BackupQueue.fault(answer, "messages");
+        if (!fault.isEmpty()) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Cannot read " + queue + ": " + fault + ". " + advice);
+        }
+        return answer.body();
     }
 
     @Override
@@ -49,6 +84,7 @@ final class QueuePages implements Iterator<JsonNode> {
         JsonNode taken = page;
         page = Texts.NODES.arrayNode();
         count += taken.size();
+        queue.passed(count);
         return taken;
     }
 
@@ -57,38 +93,8 @@ final class QueuePages implements Iterator<JsonNode> {
         return count;
     }
 
-    /** Returns when the queue has confirmed all these messages. */
-    void append(JsonNode messages) {
-        accepted(ask("write", Map.of("messages", messages)), "fill");
-    }
-
-    private Answer ask(String action, Object body) {
-        return Await.result(
-                Await.seconds(call, AWAIT_SECONDS),
-                () -> call.client().ask("POST", ControlClient.path("backup", vhost, name, action), body),
-                answer -> answer.status() != UNAVAILABLE);
-    }
-
-    private JsonNode accepted(Answer answer, String verb) {
-        if (!answer.isOk()) {
-            throw failure(
-                    verb,
-                    answer.isMissing()
-                            ? "a node must be upgraded first, because its version has no backups"
-                            : answer.reason());
-        }
-        if (verb.equals("read") && !answer.body().has("messages")) {
-            throw failure(verb, "the answer of the node was cut off");
-        }
-        return answer.body();
-    }
-
-    CtlFailure failure(String verb, String why) {
-        return CtlFailure.error(CtlFailure.UNAVAILABLE, "Cannot " + verb + " " + this + ": " + why + ". " + advice);
-    }
-
     @Override
     public String toString() {
-        return "queue '" + name + "' in vhost '" + vhost + "'";
+        return queue.toString();
     }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpkeepVerbsTest extends CtlTest {
-    private static final String READ = "POST /backup/%2F/q/read";
-    private static final String WRITE = "POST /backup/%2F/q/write";
+    private static final String READ = "POST /backup/%2F/q/read?offset=0";
+    private static final String WRITE = "POST /backup/%2F/q/restore";
     private static final String PAGE = "{\"messages\":[{\"key\":\"k\"}]}";
 
     @TempDir
@@ -37,7 +37,7 @@ class UpkeepVerbsTest extends CtlTest {
                 READ,
                 "200 " + PAGE,
                 WRITE,
-                "204"));
+                "200 {\"restored\":0,\"held\":0}"));
     }
 
     /** Makes a backup, and returns the path at which a restore notes its progress. */
@@ -57,23 +57,47 @@ class UpkeepVerbsTest extends CtlTest {
     @Test
     void shovelsAreRestoredAfterTheMessages() throws IOException {
         backup();
-        answers.put(READ, "410");
-        assertThat(restore().status()).isZero();
+        answers.put(WRITE, "200 {\"restored\":1,\"held\":0}");
+        assertThat(restore().out()).contains("Restored 1 messages of queue 'q' in vhost '/'. It holds 0 now");
         assertThat(requests)
                 .filteredOn(each -> each.startsWith(WRITE) || each.contains("shovel"))
-                .hasSize(2)
-                .startsWith(WRITE + " " + PAGE);
+                .last()
+                .asString()
+                .contains("shovel");
+    }
+
+    @Test
+    void aQueueThatDoesNotCountItsMessagesIsNotCalledRestored() throws IOException {
+        backup();
+        Run run = run("restore", folder.toString(), "--formatter", "json");
+        assertThat(run.status()).isNotZero();
+        assertThat(run.out()).contains("\"name\":\"q\",\"saved\":1,\"restored\":0");
+        assertThat(run.err()).contains("Restored only 0 of 1 messages of queue 'q'");
+        assertThat(requests).noneMatch(each -> each.contains("shovel") || each.contains("\"complete\":true"));
     }
 
     @Test
     void noMessageIsRestoredTwice() throws IOException {
         String mark = backup();
+        answers.put(WRITE, "200 {\"restored\":1,\"held\":1}");
         assertThat(restore().err()).contains("it has messages already");
+        answers.put("GET " + mark, "200 {\"value\":{\"id\":7,\"queues\":0,\"complete\":false}}");
+        assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
+        assertThat(requests).anyMatch(each -> each.contains("\"restore\":7"));
+        // As release 0.3.0 noted it.
         answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":false}}");
         assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
         answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":true}}");
         assertThat(restore().err()).contains("restored this backup already");
-        assertThat(requests).noneMatch(each -> each.startsWith(WRITE));
+        assertThat(requests).noneMatch(each -> each.contains("\"key\""));
+    }
+
+    @Test
+    void aLargeMessageIsNotSavedInPart() {
+        answers.put(
+                READ, "200 {\"messages\":[{\"body\":[\"YQ==\"],\"part\":{\"offset\":0,\"size\":2}}],\"next\":null}");
+        answers.put("POST /backup/%2F/q/read?offset=1", "400 {\"reason\":\"its leader changed\"}");
+        assertThat(run("backup", folder.toString()).err()).contains("its leader changed");
     }
 
     @Test

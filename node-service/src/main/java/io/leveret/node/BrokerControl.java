@@ -18,8 +18,10 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueuePage;
+import io.leveret.node.cluster.replication.QueueRestore;
 import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.replication.RestorePage;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.LedQueues;
 import io.leveret.node.control.ListenerCertificates;
@@ -245,6 +247,11 @@ final class BrokerControl {
         @Override
         public CompletionStage<QueuePage> page(QueuePage.Cursor from) {
             return QueuePage.read(replicas.replica(from.incarnation()), from);
+        }
+
+        @Override
+        public CompletionStage<RestorePage.Progress> restore(QueuePlacement queue, RestorePage page) {
+            return QueueRestore.put(replicas.replica(queue.incarnation()), queue.epoch(), page);
         }
 
         @Override

@@ -22,6 +22,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -270,7 +272,7 @@ class UpkeepTest {
     }
 
     @Test
-    void aMessageThatNoRestoreCouldSendIsRefusedAndNotSkipped() throws Exception {
+    void aCallerThatKnowsNoPartsIsRefusedALargeMessage() throws Exception {
         try (Connection connection = a.connect()) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("huge", false, false, false, null);
@@ -279,8 +281,57 @@ class UpkeepTest {
             channel.waitForConfirmsOrDie();
             HttpResponse<String> answer = b.send("POST", "/control/backup/%2F/huge/read", "", "");
             assertThat(answer.statusCode()).isEqualTo(400);
-            assertThat(answer.body()).contains("up to 33554432 can be copied. Let a consumer take it first");
+            assertThat(answer.body()).contains("Upgrade leveretctl and all nodes");
             channel.queueDelete("huge");
+        }
+    }
+
+    /** Sends messages whose routing keys are their numbers, and returns the progress. */
+    private static String restore(int first, int last) throws Exception {
+        String messages = IntStream.rangeClosed(first, last)
+                .mapToObj(number -> "{'exchange':'','key':'" + number + "','properties':'AAA=','body':[]}")
+                .collect(Collectors.joining(","));
+        String page = "{'restore':7,'first':" + first + ",'messages':[" + messages + "]}";
+        return await().until(
+                        () -> c.send("POST", "/control/backup/%2F/ha.restored/restore", page, ""),
+                        answer -> answer.statusCode() != 503)
+                .body();
+    }
+
+    private static String progress(int restored, int held) {
+        return "{\"restored\":" + restored + ",\"held\":" + held + "}";
+    }
+
+    @Test
+    void aRestoreResumesAtTheNextLeaderAndPassesTheLengthLimitUntilAPublish() throws Exception {
+        a.ask("PUT", "/queues/%2F/ha.restored", "{'durable':true,'arguments':{'x-max-length':2}}");
+        await().until(() -> a.ask("GET", "/queues/%2F/ha.restored", "")
+                        .path("synchronised_slave_nodes")
+                        .size()
+                == 2);
+        assertThat(restore(1, 3)).isEqualTo(progress(3, 3));
+        assertThat(restore(5, 6)).as("a gap").isEqualTo(progress(3, 3));
+
+        String first = leader("ha.restored");
+        Node former = first.equals("a") ? a : first.equals("b") ? b : c;
+        former.ask("PUT", MAINTENANCE, "");
+        await().until(() -> !leader("ha.restored").equals(first));
+        assertThat(restore(1, 3)).as("a copy").isEqualTo(progress(3, 3));
+        former.ask("DELETE", MAINTENANCE, "");
+        await().until(() -> former.isReady() && leader("ha.restored").equals(first));
+        assertThat(restore(2, 5)).isEqualTo(progress(5, 5));
+
+        try (Connection connection = a.connect()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.basicPublish("", "ha.restored", null, new byte[0]);
+            channel.waitForConfirmsOrDie();
+            assertThat(channel.basicGet("ha.restored", true).getEnvelope().getRoutingKey())
+                    .isEqualTo("5");
+            channel.queuePurge("ha.restored");
+            await().alias("a purge begins the restore again")
+                    .until(() -> restore(1, 0).equals(progress(0, 0)));
+            channel.queueDelete("ha.restored");
         }
     }
 

@@ -7,6 +7,7 @@ import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
 import io.leveret.node.cluster.replication.QueueTail;
+import io.leveret.node.cluster.replication.RestorePage;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
@@ -36,6 +37,9 @@ public interface LedQueues {
 
     /** Reads messages without taking them. Fails when this node does not have the leadership of the cursor. */
     CompletionStage<QueuePage> page(QueuePage.Cursor from);
+
+    /** Appends saved messages. Fails when this node does not lead the queue in the epoch of the placement. */
+    CompletionStage<RestorePage.Progress> restore(QueuePlacement queue, RestorePage page);
 
     /** The newest messages, the oldest of them first. Takes none. Fails when this node does not lead the queue. */
     CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue);

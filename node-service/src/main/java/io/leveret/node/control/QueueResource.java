@@ -253,7 +253,8 @@ final class QueueResource {
         }
         QueueDefinition queue = resources.scope().store().image().queue(name);
         if (action.equals(QueueAction.CANCEL_SYNC) && queue != null && queue.isQuorum()) {
-            throw ControlRefusal.badRequest("quorum_queue_not_supported: a quorum queue needs all its replicas in sync");
+            throw ControlRefusal.badRequest(
+                    "quorum_queue_not_supported: a quorum queue needs all its replicas in sync");
         }
         return atLeader(request, "actions", led -> {
             Await.result(action.equals(QueueAction.SYNC) ? led.synchronise(name) : led.cancelSynchronising(name));

@@ -162,6 +162,12 @@ final class Departures {
                 && !seen.isBefore(ready.first());
     }
 
+    /** With at-least-once dead-lettering, messages are dropped no faster than the targets accept them. */
+    boolean mayDropHead() {
+        return settings.overflow() == QueueSettings.Overflow.DROP_HEAD
+                && !(settings.isAtLeastOnce() && deadLetters.isFull());
+    }
+
     /**
      * Removes messages from the head until the queue is within its length limit.
      *

@@ -127,25 +127,29 @@ public final class QueueLeader {
      */
     public @Nullable MessageId publish(Message message, @Nullable Origin origin, long floor, boolean isResent) {
         executor.assertInside();
-        if (!mayDropHead() && !hasRoomFor(message)) {
+        if (!departures.mayDropHead() && !hasRoomFor(message)) {
             if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && settings.isDeadLettering()) {
                 deadLetters.rejected(message);
             }
             return null;
         }
-        lastPublished = log.append(new QueueEvent.Published(
-                message, origin, floor, isResent, departures.priority(message), departures.deadline(message)));
+        return append(message, origin, floor, isResent, departures.deadline(message));
+    }
+
+    /** Appends a message also to a full queue. It is marked as redelivered. */
+    public void restore(SavedMessage saved, Origin origin) {
+        executor.assertInside();
+        Long deadline = saved.expiresAtMillis();
+        Message message = saved.message().persistent().withOrigin(origin);
+        append(message, origin, origin.number(), true, deadline == null ? departures.deadline(message) : deadline);
+    }
+
+    private MessageId append(Message message, @Nullable Origin origin, long floor, boolean isResent, long deadline) {
+        lastPublished = log.append(
+                new QueueEvent.Published(message, origin, floor, isResent, departures.priority(message), deadline));
         counters.published++;
         planTurn();
         return lastPublished;
-    }
-
-    /**
-     * With at-least-once dead-lettering, messages are dropped no faster than the targets accept them.
-     */
-    private boolean mayDropHead() {
-        return settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && !(settings.isAtLeastOnce() && deadLetters.isFull());
     }
 
     private boolean hasRoomFor(Message message) {
@@ -252,7 +256,10 @@ public final class QueueLeader {
         }
         settled.flush();
         deadLetters.logged(settled.last());
-        send();
+        for (int i = 0; i < toSend.size(); i++) {
+            toSend.get(i).send();
+        }
+        toSend.clear();
         isInTurn = false;
         if (isTurnWanted && !isTurnPlanned) {
             isTurnPlanned = true;
@@ -308,13 +315,6 @@ public final class QueueLeader {
             settled.add(epoch, index, QueueEvent.Reason.ACKED);
         }
         subscription.deliver(returns.counted(message, epoch, index), epoch, index, isRedelivered);
-    }
-
-    private void send() {
-        for (int i = 0; i < toSend.size(); i++) {
-            toSend.get(i).send();
-        }
-        toSend.clear();
     }
 
     /** Handles the calls of subscriptions. */
@@ -472,9 +472,7 @@ public final class QueueLeader {
         planTurn();
     }
 
-    /**
-     * The leadership ends. All deliveries are void. Origins move the subscribers to the next leader.
-     */
+    /** The leadership ends. All deliveries are void. Origins move the subscribers to the next leader. */
     public void close() {
         executor.assertInside();
         isClosed = true;

@@ -89,6 +89,22 @@ public record QueueSettings(
         return value instanceof Number ? ((Number) value).longValue() : otherwise;
     }
 
+    /** The same settings for a queue of any length. */
+    public QueueSettings withoutLengthLimits() {
+        return new QueueSettings(
+                UNLIMITED,
+                UNLIMITED,
+                overflow,
+                isSingleActive,
+                priorityMax,
+                messageTtlMillis,
+                expiresMillis,
+                isDeadLettering,
+                isAtLeastOnce,
+                returnsMax,
+                isForDelays);
+    }
+
     /** Whether so many ready messages, with bodies of so many bytes, are within the limits. */
     public boolean allows(long messages, long bytes) {
         return messages <= lengthMax && bytes <= lengthBytesMax;

@@ -20,7 +20,8 @@ final class RaftFsyncs {
         FileTree.fsync(storage.getCurrentDir().toPath());
         FileTree.fsync(storage.getStateMachineDir().toPath());
         fsyncFolders(storage);
-        AtomicFile.fsyncFolder(storage.getRoot().getAbsoluteFile().getParentFile().toPath());
+        AtomicFile.fsyncFolder(
+                storage.getRoot().getAbsoluteFile().getParentFile().toPath());
     }
 
     /** Ratis stores a vote, and a snapshot from the leader, by a rename. */

@@ -25,7 +25,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * @param promising runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
  * @param changing hears of a request to change the voters before Ratis does, and must check its group
  */
-record RaftGuard(RaftGroupId password, Runnable answering, Runnable promising, Consumer<SetConfigurationRequestProto> changing)
+record RaftGuard(
+        RaftGroupId password, Runnable answering, Runnable promising, Consumer<SetConfigurationRequestProto> changing)
         implements ServerInterceptor {
     static final String REFUSAL = "not a node of this cluster";
 
@@ -69,7 +70,8 @@ record RaftGuard(RaftGroupId password, Runnable answering, Runnable promising, C
 
     private static boolean isPromise(Object answer) {
         return answer instanceof InstallSnapshotReplyProto
-                || (answer instanceof RequestVoteReplyProto vote && vote.getServerReply().getSuccess());
+                || (answer instanceof RequestVoteReplyProto vote
+                        && vote.getServerReply().getSuccess());
     }
 
     private boolean isAllowed(Object message) {

@@ -141,9 +141,6 @@ final class AssignedReplicas {
 
     private QueuePolicy policy(QueueDefinition definition, ClusterImage image) {
         return QueuePolicy.of(
-                definition,
-                policies.forQueue(image.definitions(), definition),
-                context.settings,
-                dataNodes);
+                definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodes);
     }
 }

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final LeaderCore core;
     private final QueueLeader queue;
     private final Arrivals arrivals;
+    private final Restores restores;
     private final MirrorWindows windows;
     private final MirrorStreams streams;
     private final BackfillReader backfill;
@@ -111,12 +113,14 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                         beforeStop == null ? Handover.of(state, placement).delivered() : beforeStop,
                         this),
                 policy.queue());
+        this.restores = new Restores(core, queue, policy.queue());
         this.lost = new LostBodies(replica, core, this);
         this.plannedMove = new PlannedMove(core, queue, this::serve, PlannedMove.USUAL);
         this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
     }
 
     void start() {
+        restores.start();
         core.start();
         queue.start();
     }
@@ -145,7 +149,12 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     /** Policy, arguments or configuration changed. */
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
-        queue.configure(policy.queue());
+        restores.configure(policy.queue());
+    }
+
+    void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
+        restores.put(page, answer);
+        replica.batchEnd().plan();
     }
 
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
@@ -155,6 +164,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             trace.look();
         }
         queue.committed(core.durable(), core.state().end());
+        restores.endOfBatch();
         if (isUrgent) {
             isUrgent = false;
             streams.flush(core);
@@ -292,6 +302,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         if (trace != null) {
             trace.end();
         }
+        restores.end();
         lost.close();
         windows.close();
         queue.close();
@@ -403,6 +414,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
+        restores.publishing();
         MessageId id = queue.publish(message, origin, floor, isResent);
         if (trace != null && id != null) {
             trace.accepted(id, message);

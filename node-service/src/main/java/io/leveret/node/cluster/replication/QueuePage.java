@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.SavedMessage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.ArrayList;
@@ -22,12 +23,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next where the next page begins; null after the last
  */
-public record QueuePage(List<Message> messages, @Nullable Cursor next) {
+public record QueuePage(
+        List<SavedMessage> messages, @Nullable Cursor next) {
     private static final int MESSAGES_MAX = 256;
     /** A page ends before it has more, unless its only message is larger. */
     private static final int BYTES_MAX = 1 << 20;
-    /** A restore sends a message in one request of the control API, which takes 64 MiB of Base64. */
-    private static final int MESSAGE_BYTES_MAX = 32 << 20;
 
     /**
      * How far a reader has come.
@@ -62,11 +62,6 @@ public record QueuePage(List<Message> messages, @Nullable Cursor next) {
             if (wanted.size() == MESSAGES_MAX || (bytes > BYTES_MAX && !wanted.isEmpty())) {
                 break;
             }
-            if (each.bytes() > MESSAGE_BYTES_MAX) {
-                throw new QueueUnavailableException(
-                        "it has a message of " + each.bytes() + " bytes, and only those up to " + MESSAGE_BYTES_MAX
-                                + " can be copied. Let a consumer take it first");
-            }
             wanted.add(each);
         }
         if (wanted.isEmpty()) {
@@ -82,13 +77,13 @@ public record QueuePage(List<Message> messages, @Nullable Cursor next) {
     private static QueuePage of(List<LiveMessage> wanted, List<MessageCopy> copies, LiveMessages live, Cursor from) {
         Map<MessageId, Message> found =
                 copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
-        List<Message> messages = new ArrayList<>();
+        List<SavedMessage> messages = new ArrayList<>();
         MessageId after = from.after;
         for (LiveMessage each : wanted) {
             Message message = found.get(each.id());
             LiveMessage now = live.get(each.id());
             if (message != null) {
-                messages.add(message);
+                messages.add(new SavedMessage(message, each.expiresAtMillis()));
             } else if (now != null && now.position() != each.position()) {
                 break;
             } else if (now != null) {

@@ -27,7 +27,12 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
         LeaderSettings otherwise = LeaderSettings.DEFAULT;
         if (mirroring == null) {
             return new LeaderSettings(
-                    1, false, true, otherwise.syncBatchMessages(), otherwise.syncBatchBytes(), settings.mirrorDeadlineNanos());
+                    1,
+                    false,
+                    true,
+                    otherwise.syncBatchMessages(),
+                    otherwise.syncBatchBytes(),
+                    settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
                 mirroring.neededInSync(definition, nodes),

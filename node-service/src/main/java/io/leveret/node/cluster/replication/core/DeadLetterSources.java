@@ -65,4 +65,11 @@ final class DeadLetterSources {
             }
         }
     }
+
+    /** After a purge, a restore that is resumed begins this queue again. */
+    void forgetRestores() {
+        for (long source : RestoreOrigins.sources(log.state())) {
+            log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new RunSet()));
+        }
+    }
 }

@@ -145,7 +145,11 @@ public final class LeaderCore implements QueueLog {
 
     @Override
     public MessageId append(QueueEvent event) {
-        return log.append(event);
+        MessageId id = log.append(event);
+        if (event instanceof QueueEvent.Purged) {
+            sources.forgetRestores();
+        }
+        return id;
     }
 
     // ---- origins
@@ -388,6 +392,10 @@ public final class LeaderCore implements QueueLog {
     /** Refuses new publishes, or takes them again. Their origins keep what is refused. */
     public void refusePublishes(boolean isRefusingNow) {
         isRefusing = isRefusingNow;
+    }
+
+    public boolean isRefusing() {
+        return isRefusing;
     }
 
     // ---- mirrors

@@ -11,7 +11,12 @@ package io.leveret.node.cluster.replication.core;
  * @param mirrorDeadlineNanos how long a member of the in-sync set may leave an event unanswered
  */
 public record LeaderSettings(
-        int inSyncMin, boolean isQuorum, boolean isSyncAutomatic, int syncBatchMessages, long syncBatchBytes, long mirrorDeadlineNanos) {
+        int inSyncMin,
+        boolean isQuorum,
+        boolean isSyncAutomatic,
+        int syncBatchMessages,
+        long syncBatchBytes,
+        long mirrorDeadlineNanos) {
     /** RabbitMQ's defaults where it has any. */
     public static final LeaderSettings DEFAULT = new LeaderSettings(1, false, false, 4096, 1 << 20, 5_000_000_000L);
 }

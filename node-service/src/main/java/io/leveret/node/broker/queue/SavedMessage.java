@@ -1,0 +1,11 @@
+package io.leveret.node.broker.queue;
+
+import io.leveret.node.broker.message.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message that was read from a queue, and may be restored to one.
+ *
+ * @param expiresAtMillis when it expires or its delay ends, or {@link LiveMessage#NEVER}; null: that time begins again
+ */
+public record SavedMessage(Message message, @Nullable Long expiresAtMillis) {}
