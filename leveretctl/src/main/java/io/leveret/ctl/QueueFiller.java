@@ -35,7 +35,7 @@ final class QueueFiller {
     /** Why a first run must not fill this queue; empty if it may. */
     String obstacle() {
         if (send(1, List.of())) {
-            return held > 0 ? "it has messages already" : "";
+            return held > 0 ? "it has messages already, and must be absent or empty" : "";
         }
         return isGone ? "" : fault;
     }

@@ -73,9 +73,7 @@ final class Restore {
         String obstacle = queue.obstacle();
         if (!obstacle.isEmpty()) {
             throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "Cannot fill " + queue + ": " + obstacle
-                            + ". Nothing was changed. The queues of the backup must be absent or empty.");
+                    CtlFailure.UNAVAILABLE, "Cannot fill " + queue + ": " + obstacle + ". Nothing was changed.");
         }
     }
 
