@@ -14,6 +14,7 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.standby.Lease;
 import io.leveret.node.standby.Standby;
+import io.leveret.node.upgrade.StoredVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ record DataFolder(Path path, @Nullable Lease lease) {
         }
         FolderLock lock = null;
         try {
+            StoredVersions.requireCurrent(path);
             FolderLock taken = FolderLock.take(path);
             lock = taken;
             return () -> {

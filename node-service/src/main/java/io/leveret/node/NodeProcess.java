@@ -29,6 +29,7 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.standby.Standby;
 import io.leveret.node.standby.StandbySettings;
 import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.upgrade.StoredVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,12 +210,13 @@ final class NodeProcess implements NodeControl, MemberControl {
         if (settings == null) {
             state.starting();
             withFolder(() -> {
+                PartSettings.upgrade(config).run();
                 ownData.finishReset(randomness, clock);
-                new FeatureFile(config.data()).check();
                 entry.find();
             });
             return new Broker(config, ownData, faults, version, tls, state::paused);
         }
+        StoredVersions.requireCurrent(config.data());
         state.waiting();
         Standby standby = new Standby(config.data(), settings, clock, faults);
         waiting = standby;

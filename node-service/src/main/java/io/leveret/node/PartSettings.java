@@ -18,6 +18,7 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.upgrade.DataUpgrade;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +59,14 @@ record PartSettings(
                             + ". Give the node its former name, or an empty data folder");
         }
         return new PartSettings(config, roster.with(config.self()), version, tls);
+    }
+
+    /** What checks and converts the data folder of a node without a standby. */
+    static DataUpgrade upgrade(NodeConfig config) {
+        return new DataUpgrade(
+                config.data(),
+                config.members(),
+                (roster, data) -> new PartSettings(config, roster, "", null).metadata(data));
     }
 
     /** @param handshakes runs TLS handshakes */

@@ -118,6 +118,9 @@ class ArchitectureTest {
                             "cluster.metadata",
                             "tls",
                             "runtime")),
+            entry(
+                    "upgrade",
+                    Set.of("journal", "cluster.discovery", "cluster.metadata", "cluster.replication", "runtime")),
             entry("shovel", Set.of("bridge", "broker.definitions", "broker.message", "cluster.metadata", "runtime")),
             entry("federation", Set.of("bridge", "broker.definitions", "broker.message", "cluster.metadata")),
             entry("migration", Set.of("bridge", "broker.definitions", "broker.message", "cluster.metadata", "runtime")),

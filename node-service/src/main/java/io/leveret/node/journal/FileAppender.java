@@ -52,6 +52,12 @@ final class FileAppender {
         return position;
     }
 
+    /** Leaves a hole up to an offset. */
+    void skipTo(long offset) throws IOException {
+        flush();
+        written = offset;
+    }
+
     /** Forgets everything from an offset on. */
     void returnTo(long offset) {
         waiting.position((int) Math.max(0, offset - written));

@@ -19,6 +19,15 @@ final class FileWindow {
     private int filled;
     private int at;
 
+    private boolean hasHeaderChecks = true;
+
+    /** A window for files of version 1. Only the checksum of a whole record tells there whether it is intact. */
+    static FileWindow withoutHeaderChecks() {
+        FileWindow window = new FileWindow();
+        window.hasHeaderChecks = false;
+        return window;
+    }
+
     FileWindow() {
         buffer = ByteBuffer.allocateDirect(BYTES);
     }
@@ -99,8 +108,10 @@ final class FileWindow {
     }
 
     private boolean isHeaderIntact(long position, long available) {
-        boolean isIntact =
-                RecordFraming.isPlausible(buffer, at, available) && RecordFraming.isHeaderIntact(buffer, at, position);
+        boolean isIntact = RecordFraming.isPlausible(buffer, at, available)
+                && (hasHeaderChecks
+                        ? RecordFraming.isHeaderIntact(buffer, at, position)
+                        : RecordFraming.isUnchecked(buffer, at));
         buffer.clear();
         return isIntact;
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.node.runtime.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -21,7 +22,8 @@ record LogFileHeader(long magic, long number, long previousEnd, long durable) {
     static final long SEGMENT = 0x4C45565254534547L;
     static final long INDEX = 0x4C45565254494458L;
     static final long MANIFEST = 0x4C455652544D414EL;
-    private static final int VERSION = 3;
+    static final int VERSION = 3;
+    private static final int VERSION_OFFSET = 8;
     private static final int CRC_OFFSET = 12;
 
     void write(LogFile file) throws IOException {
@@ -38,19 +40,34 @@ record LogFileHeader(long magic, long number, long previousEnd, long durable) {
 
     /** The header, or null when there is no intact one. */
     static @Nullable LogFileHeader read(LogFile file, long magic) throws IOException {
+        return read(file, magic, VERSION);
+    }
+
+    /** The same for a file of this version. */
+    static @Nullable LogFileHeader read(LogFile file, long magic, int version) throws IOException {
+        ByteBuffer bytes = intact(file, magic);
+        if (bytes == null) {
+            return null;
+        }
+        if (bytes.getInt(VERSION_OFFSET) != version) {
+            throw new UnknownFormatException(file.name(), "journal version " + bytes.getInt(VERSION_OFFSET));
+        }
+        return new LogFileHeader(magic, bytes.getLong(16), bytes.getLong(24), bytes.getLong(32));
+    }
+
+    /** The format version of a file, or null when it has no intact header. */
+    static @Nullable Integer version(LogFile file, long magic) throws IOException {
+        ByteBuffer bytes = intact(file, magic);
+        return bytes == null ? null : bytes.getInt(VERSION_OFFSET);
+    }
+
+    private static @Nullable ByteBuffer intact(LogFile file, long magic) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         if (file.read(bytes, 0) < BYTES || bytes.getLong(0) != magic) {
             return null;
         }
         int stored = bytes.getInt(CRC_OFFSET);
-        if (stored != crc(bytes.putInt(CRC_OFFSET, 0))) {
-            return null;
-        }
-        int version = bytes.getInt(8);
-        if (version != VERSION) {
-            throw new IOException(file.name() + " has format version " + version + ", this is " + VERSION);
-        }
-        return new LogFileHeader(magic, bytes.getLong(16), bytes.getLong(24), bytes.getLong(32));
+        return stored == crc(bytes.putInt(CRC_OFFSET, 0)) ? bytes : null;
     }
 
     private static int crc(ByteBuffer bytes) {

@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.node.runtime.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -213,7 +214,7 @@ final class LogRecovery {
         end = file.end;
     }
 
-    private void take(long position, ByteBuffer payload, StreamTable table) {
+    private void take(long position, ByteBuffer payload, StreamTable table) throws UnknownFormatException {
         int type = window.type();
         long stream = window.stream();
         if (type <= Journal.TYPE_MAX) {
@@ -222,6 +223,8 @@ final class LogRecovery {
         } else if (type == RecordFraming.DROP) {
             table.add(stream, Journal.NOWHERE);
             streams.drop(stream, position);
+        } else if (type != RecordFraming.MARK && type != RecordFraming.FOOTER) {
+            throw new UnknownFormatException(WalFile.name(Positions.file(position)), "a record of type " + type);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.node.runtime.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -407,7 +408,7 @@ final class Manifest {
     }
 
     /** Applies the record that the window has read. Returns whether it completes a batch. */
-    private boolean apply(ByteBuffer payload, long offset) {
+    private boolean apply(ByteBuffer payload, long offset) throws UnknownFormatException {
         int type = window.type();
         long stream = window.stream();
         if (type == RecordFraming.CHECKPOINT) {
@@ -428,6 +429,8 @@ final class Manifest {
             uncommitted.clear();
             isDamaged |= unreadable > 0;
             return true;
+        } else if (type != RecordFraming.STATE) {
+            throw new UnknownFormatException(name(number), "a record of type " + type);
         }
         return false;
     }

@@ -83,6 +83,11 @@ final class RecordFraming {
         return length >= HEADER_BYTES && length <= available && metaBytes(buffer, at) <= length - HEADER_BYTES;
     }
 
+    /** Whether the header has zeros in place of its check, as all have in version 1. */
+    static boolean isUnchecked(ByteBuffer buffer, int at) {
+        return buffer.getShort(at + CHECK_OFFSET) == 0;
+    }
+
     static void putHeader(ByteBuffer buffer, int at, int length, long stream, int type, int metaBytes) {
         buffer.putInt(at, length);
         buffer.putLong(at + STREAM_OFFSET, stream);

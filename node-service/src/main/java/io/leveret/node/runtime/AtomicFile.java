@@ -48,6 +48,11 @@ public final class AtomicFile {
         }
     }
 
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
     /** Makes creations, renames and deletions in a folder durable. */
     public static void fsyncFolder(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {

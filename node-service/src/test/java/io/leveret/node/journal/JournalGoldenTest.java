@@ -111,7 +111,8 @@ class JournalGoldenTest {
         storage.open(log).write(changed.rewind(), 0);
 
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> new SteppedJournal(storage, JournalSettings.small()))
-                .hasRootCauseMessage(log + " has format version " + version + ", this is 3");
+                .rootCause()
+                .hasMessageContainingAll(log + "", "journal version " + version);
     }
 
     /** Writes the golden file. Run it by hand after the format has got a new version. */

@@ -12,6 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StateFolderTest {
+    private static final Map<String, String> COMPOSE = Map.of(
+            "LEVERET_NODE_NAME", "rabbit@node2",
+            "LEVERET_INITIAL_MEMBERS", "rabbit@node1=node1,rabbit@node2=node2,rabbit@node10=node10");
+
     @TempDir
     private Path folder;
 
@@ -38,6 +42,30 @@ class StateFolderTest {
                 .containsEntry("LEVERET_SECRET", Cookie.secret("HAY"))
                 .containsEntry("LEVERET_DATA", "/data")
                 .containsEntry("LEVERET_PID_FILE", "/pid");
+    }
+
+    @Test
+    void aVolumeOfTheFirstReleaseKeepsItsFolderAndItsNames() throws IOException {
+        Files.createFile(folder.resolve("identity"));
+        assertThat(read("CLOVER", COMPOSE))
+                .containsEntry("LEVERET_DATA", folder.toString())
+                .containsEntry("LEVERET_NODE_NAME", "rabbit2@node2")
+                .containsEntry(
+                        "LEVERET_INITIAL_MEMBERS", "rabbit1@node1=node1,rabbit2@node2=node2,rabbit@node10=node10");
+    }
+
+    @Test
+    void laterDataOnSuchAVolumeWinsWithAWarning() throws IOException {
+        Path later = Files.createDirectories(folder.resolve("mnesia/rabbit@node2-leveret"));
+        Files.createFile(folder.resolve("identity"));
+        Files.createFile(later.resolve("identity"));
+        Map<String, String> environment = new HashMap<>(COMPOSE);
+        environment.put("LEVERET_STATE_DIR", folder.toString());
+        RabbitMqSettings settings = RabbitMqSettings.read(environment, "node2");
+        assertThat(settings.environment())
+                .containsAllEntriesOf(COMPOSE)
+                .containsEntry("LEVERET_DATA", later.toString());
+        assertThat(settings.remarks()).singleElement().asString().contains("release 0.1.0", later.toString());
     }
 
     @Test

@@ -44,6 +44,7 @@ import java.util.function.Function;
  * needs other fields, it gets a new tag.
  */
 public final class ChangeCodec {
+    private static final int PUT_PARAMETER = 24;
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
@@ -72,10 +73,19 @@ public final class ChangeCodec {
      * @throws CodecException if the bytes are not a valid change
      */
     public static DefinitionChange read(RecordReader in) {
+        return read(in, in.getByte());
+    }
+
+    /** The same for a change that release 0.1.0 has written. */
+    public static DefinitionChange readFormatOne(RecordReader in) {
         int tag = in.getByte();
+        return tag == PUT_PARAMETER ? new PutParameter(Records.parameterOfFormatOne(in)) : read(in, tag);
+    }
+
+    private static DefinitionChange read(RecordReader in, int tag) {
         Layout<?> form = BY_TAG.get(tag);
         if (form == null) {
-            throw new CodecException("no change has tag " + tag);
+            throw CodecException.unknown("a change of definitions with tag", tag);
         }
         try {
             return form.read.apply(in);
@@ -153,7 +163,7 @@ public final class ChangeCodec {
                 (out, c) -> writeNamed(out, c.vhost(), c.name()),
                 in -> new DeleteOperatorPolicy(vhost(in), in.getText()));
         form(
-                24,
+                PUT_PARAMETER,
                 PutParameter.class,
                 (out, c) -> Records.write(out, c.parameter()),
                 in -> new PutParameter(Records.parameter(in)));

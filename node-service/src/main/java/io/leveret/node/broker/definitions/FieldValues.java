@@ -165,7 +165,7 @@ final class FieldValues {
             case BYTES -> in.getBytes();
             case LIST -> readList(in, depth);
             case TABLE -> readTable(in, depth + 1);
-            default -> throw new CodecException("no field value has tag " + tag);
+            default -> throw CodecException.unknown("a field value with tag", tag);
         };
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.DefinitionsImage.TopicKey;
 import io.leveret.node.broker.message.CodecException;
@@ -54,18 +55,27 @@ public final class ImageCodec {
      * @throws CodecException if the bytes are not a valid image
      */
     public static DefinitionsImage read(RecordReader in) {
+        return read(in, Records::parameter);
+    }
+
+    /** The same for an image that release 0.1.0 has written. */
+    public static DefinitionsImage readFormatOne(RecordReader in) {
+        return read(in, Records::parameterOfFormatOne);
+    }
+
+    private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> parameter) {
         int version = in.getByte();
         if (version != VERSION) {
-            throw new CodecException("definitions of version " + version);
+            throw CodecException.unknown("definitions of version", version);
         }
         try {
-            return readFields(in);
+            return readFields(in, parameter);
         } catch (IllegalArgumentException e) {
             throw new CodecException("a definition with an impossible value", e);
         }
     }
 
-    private static DefinitionsImage readFields(RecordReader in) {
+    private static DefinitionsImage readFields(RecordReader in, Function<RecordReader, ParameterDefinition> parameter) {
         ImageEdit edit = new ImageEdit();
         all(in, Records::vhost, each -> edit.vhosts = edit.vhosts.plus(each.name(), each));
         all(in, Records::user, each -> edit.users = edit.users.plus(each.name(), each));
@@ -89,7 +99,7 @@ public final class ImageCodec {
                 in,
                 Records::policy,
                 each -> edit.operatorPolicies = ImageEdit.plus(edit.operatorPolicies, each.vhost(), each.name(), each));
-        all(in, Records::parameter, each -> {
+        all(in, parameter, each -> {
             ParameterKey key = new ParameterKey(each.component(), each.name());
             edit.parameters = ImageEdit.plus(edit.parameters, each.vhost(), key, each);
         });

@@ -129,6 +129,11 @@ final class Records {
         out.putOptionalText(creator == null ? null : creator.value());
     }
 
+    /** Format 1 did not store the creator. */
+    static ParameterDefinition parameterOfFormatOne(RecordReader in) {
+        return new ParameterDefinition(new VhostName(in.getText()), in.getText(), in.getText(), present(in), null);
+    }
+
     static ParameterDefinition parameter(RecordReader in) {
         VhostName vhost = new VhostName(in.getText());
         String component = in.getText();

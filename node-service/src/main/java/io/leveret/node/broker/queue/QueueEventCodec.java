@@ -98,7 +98,7 @@ public final class QueueEventCodec {
     public static QueueEvent decode(RecordReader source) {
         int first = source.getByte();
         if (first >>> 4 != VERSION) {
-            throw new CodecException("event of version " + (first >>> 4));
+            throw CodecException.unknown("event of version", first >>> 4);
         }
         QueueEvent event;
         switch (first & 15) {
@@ -108,7 +108,7 @@ public final class QueueEventCodec {
             case SETTLED:
                 int reason = source.getByte();
                 if (reason >= REASONS.length) {
-                    throw new CodecException("unknown reason " + reason);
+                    throw CodecException.unknown("unknown reason", reason);
                 }
                 event = new Settled(getRuns(source), REASONS[reason]);
                 break;
@@ -116,7 +116,7 @@ public final class QueueEventCodec {
                 event = new Purged(getRuns(source));
                 break;
             default:
-                throw new CodecException("event of type " + (first & 15));
+                throw CodecException.unknown("event of type", first & 15);
         }
         source.expectEnd();
         return event;
@@ -125,7 +125,7 @@ public final class QueueEventCodec {
     private static Published getPublished(RecordReader source) {
         int flags = source.getByte();
         if ((flags & ~FLAGS_KNOWN) != 0) {
-            throw new CodecException("unknown flags " + flags);
+            throw CodecException.unknown("unknown flags", flags);
         }
         int priority = (flags & HAS_PRIORITY) != 0 ? source.getByte() : 0;
         long deadline = LiveMessage.NEVER;

@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
@@ -35,6 +36,7 @@ public final class RosterFile {
         try {
             return new AtomicFile(path).read().map(RosterFile::decode);
         } catch (IllegalArgumentException e) {
+            StoredFormat.refuseIfUnknown(path, e);
             throw new IOException("the file " + path + " is damaged (" + e.getMessage()
                     + "). Copy it from another node of the cluster");
         }
@@ -44,7 +46,7 @@ public final class RosterFile {
         RecordReader in = RecordReader.ofSealed(bytes);
         int version = in.getByte();
         if (version != VERSION) {
-            throw new CodecException("version " + version);
+            throw CodecException.unknown("version", version);
         }
         String clusterId = in.getText();
         List<MemberAddress> members = new ArrayList<>();

@@ -151,4 +151,7 @@ public sealed interface ClusterCommand {
      * new generation.
      */
     record RaiseGeneration(int generation) implements ClusterCommand {}
+
+    /** A command in a log that was converted from format 1. No node proposes it. */
+    record OfFormatOne(ClusterCommand command) implements ClusterCommand {}
 }

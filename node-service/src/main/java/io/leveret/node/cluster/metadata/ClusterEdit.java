@@ -50,6 +50,9 @@ final class ClusterEdit {
     boolean isFormed;
     long index;
 
+    /** The command comes from a log of format 1, and has the effect that it had there: see {@link FormatOneRules}. */
+    boolean isFormatOne;
+
     final Set<NodeName> nodesChanged = new TreeSet<>();
     private final List<DefinitionsDelta> definitionDeltas = new ArrayList<>();
     private final Map<Long, PlacementChange> changes = new LinkedHashMap<>();
@@ -153,13 +156,13 @@ final class ClusterEdit {
         if (queue == null) {
             return null;
         }
-        return matchers.computeIfAbsent(
-                        name.vhost(),
-                        vhost -> new PolicyMatcher(
-                                definitions.policies(vhost).values(),
-                                definitions.operatorPolicies(vhost).values()))
-                .forQueue(queue)
-                .mirroring();
+        PolicyMatcher matcher = matchers.computeIfAbsent(
+                name.vhost(),
+                vhost -> new PolicyMatcher(
+                        definitions.policies(vhost).values(),
+                        definitions.operatorPolicies(vhost).values()));
+        // Format 1 had no quorum queues, and ignored the argument.
+        return (isFormatOne && queue.isQuorum() ? matcher.forQueue(name.value()) : matcher.forQueue(queue)).mirroring();
     }
 
     boolean isDurable(QueueName name) {

@@ -23,6 +23,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeLeaving;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeUp;
+import io.leveret.node.cluster.metadata.ClusterCommand.OfFormatOne;
 import io.leveret.node.cluster.metadata.ClusterCommand.Open;
 import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
@@ -114,14 +115,29 @@ final class CommandCodec {
 
     /** @throws CodecException when the bytes are not a log entry of this version */
     static Proposal decode(byte[] bytes) {
+        return decode(bytes, CommandCodec::read);
+    }
+
+    /** @throws CodecException when the bytes are not a log entry that release 0.1.0 can have written */
+    static Proposal decodeFormatOne(byte[] bytes) {
+        return decode(bytes, in -> {
+            int tag = in.getByte();
+            if (tag > 29 || (tag > 9 && tag < 20)) {
+                throw CodecException.unknown("beside files of format 1, a command with tag", tag);
+            }
+            return tag == 1 ? new Define(ChangeCodec.readFormatOne(in)) : read(in, tag);
+        });
+    }
+
+    private static Proposal decode(byte[] bytes, Function<RecordReader, ClusterCommand> command) {
         RecordReader in = RecordReader.ofSealed(bytes);
         int version = in.getByte();
         if (version != VERSION) {
-            throw new CodecException("a command of version " + version);
+            throw CodecException.unknown("a command of version", version);
         }
         try {
             OpId op = new OpId(node(in), ImageBytes.uuid(in), in.getVar(), in.getVar(), in.getVar());
-            Proposal proposal = new Proposal(op, read(in));
+            Proposal proposal = new Proposal(op, command.apply(in));
             in.expectEnd();
             return proposal;
         } catch (IllegalArgumentException e) {
@@ -137,10 +153,13 @@ final class CommandCodec {
     }
 
     private static ClusterCommand read(RecordReader in) {
-        int tag = in.getByte();
+        return read(in, in.getByte());
+    }
+
+    private static ClusterCommand read(RecordReader in, int tag) {
         Layout<?> form = BY_TAG.get(tag);
         if (form == null) {
-            throw new CodecException("no command has tag " + tag);
+            throw CodecException.unknown("a command with tag", tag);
         }
         return form.read.apply(in);
     }
@@ -203,6 +222,7 @@ final class CommandCodec {
                 in -> new SetDraining(node(in), in.getFlag()));
         form(8, ForgetNode.class, (out, c) -> out.putText(c.node().value()), in -> new ForgetNode(node(in)));
         form(9, RaiseGeneration.class, (out, c) -> out.putVar(c.generation()), in -> new RaiseGeneration(in.getInt()));
+        form(99, OfFormatOne.class, (out, c) -> write(out, c.command()), in -> new OfFormatOne(read(in)));
     }
 
     private static void members() {

@@ -22,6 +22,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeLeaving;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeUp;
+import io.leveret.node.cluster.metadata.ClusterCommand.OfFormatOne;
 import io.leveret.node.cluster.metadata.ClusterCommand.Open;
 import io.leveret.node.cluster.metadata.ClusterCommand.PutAddress;
 import io.leveret.node.cluster.metadata.ClusterCommand.RaiseGeneration;
@@ -47,6 +48,7 @@ final class CommandRules {
     private static final int GENERATION_MAX = 0x7fff;
 
     private static final Map<Class<? extends ClusterCommand>, Rule<? extends ClusterCommand>> RULES = Map.ofEntries(
+            rule(OfFormatOne.class, (edit, c) -> FormatOneRules.apply(edit, c.command(), old -> apply(edit, old))),
             rule(Define.class, CommandRules::define),
             rule(Declare.class, CommandRules::declare),
             rule(Form.class, CommandRules::form),

@@ -59,6 +59,7 @@ final class DamagedMetadata {
             try {
                 ImageBytes.decode(Files.readAllBytes(snapshot));
             } catch (CodecException e) {
+                StoredFormat.refuseIfUnknown(snapshot, e);
                 return snapshot + ": " + e.getMessage();
             }
         }

@@ -130,6 +130,7 @@ public final class ForceBoot {
         try {
             return ImageBytes.decode(Files.readAllBytes(file));
         } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(file, e);
             throw new IOException(file + " is damaged. Delete it", e);
         }
     }

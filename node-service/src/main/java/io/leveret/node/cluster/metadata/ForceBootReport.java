@@ -72,8 +72,9 @@ public record ForceBootReport(List<Line> lines) {
         try {
             if (content.isPresent()) {
                 RecordReader in = RecordReader.ofSealed(content.get());
-                if (in.getByte() != VERSION) {
-                    throw new CodecException("another version");
+                int version = in.getByte();
+                if (version != VERSION) {
+                    throw CodecException.unknown("version", version);
                 }
                 for (int left = in.getCount(); left > 0; left--) {
                     Standing.Copy queue =
@@ -82,6 +83,7 @@ public record ForceBootReport(List<Line> lines) {
                 }
             }
         } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(folder.resolve(FILE), e);
             throw new IOException(folder.resolve(FILE) + " is damaged. Delete it: it is only a report", e);
         }
         return new ForceBootReport(List.copyOf(lines));

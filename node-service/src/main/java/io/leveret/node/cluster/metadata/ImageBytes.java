@@ -25,6 +25,7 @@ final class ImageBytes {
 
     private static final int VERSION = 4;
     private static final int VERSION_WITHOUT_ADDRESSES = 3;
+    private static final int VERSION_OF_FORMAT_ONE = 1;
 
     private ImageBytes() {}
 
@@ -65,11 +66,40 @@ final class ImageBytes {
     /** @throws CodecException when the bytes are not an image of a known version */
     static ClusterImage decode(byte[] bytes) {
         RecordReader in = RecordReader.ofSealed(bytes);
-        int magic = in.getFixedInt();
-        int version = in.getByte();
-        if (magic != MAGIC || (version != VERSION && version != VERSION_WITHOUT_ADDRESSES)) {
-            throw new CodecException("not a metadata image, or one of version " + version);
+        int version = version(in);
+        if (version != VERSION && version != VERSION_WITHOUT_ADDRESSES) {
+            throw CodecException.unknown("a snapshot of version", version);
         }
+        return image(in, version);
+    }
+
+    /** Whether the bytes are an intact image of format 1. */
+    static boolean isFormatOne(byte[] bytes) {
+        try {
+            return version(RecordReader.ofSealed(bytes)) == VERSION_OF_FORMAT_ONE;
+        } catch (CodecException e) {
+            return false;
+        }
+    }
+
+    /** Only a conversion may read these bytes, because the log and the journal beside them must change, too. */
+    static ClusterImage decodeFormatOne(byte[] bytes) {
+        RecordReader in = RecordReader.ofSealed(bytes);
+        int version = version(in);
+        if (version != VERSION_OF_FORMAT_ONE) {
+            throw CodecException.unknown("beside files of format 1, a snapshot of version", version);
+        }
+        return image(in, version);
+    }
+
+    private static int version(RecordReader in) {
+        if (in.getFixedInt() != MAGIC) {
+            throw new CodecException("not a metadata image");
+        }
+        return in.getByte();
+    }
+
+    private static ClusterImage image(RecordReader in, int version) {
         try {
             ClusterImage image = fields(in, version);
             in.expectEnd();
@@ -84,9 +114,9 @@ final class ImageBytes {
         edit.index = in.getVar();
         edit.generation = in.getInt();
         edit.lastNumber = in.getInt();
-        edit.lastReplica = in.getVar();
+        edit.lastReplica = version == VERSION_OF_FORMAT_ONE ? 0 : in.getVar();
         edit.isFormed = in.getFlag();
-        edit.definitions = ImageCodec.read(in);
+        edit.definitions = version == VERSION_OF_FORMAT_ONE ? ImageCodec.readFormatOne(in) : ImageCodec.read(in);
         for (int left = in.getCount(); left > 0; left--) {
             edit.put(node(in));
         }
@@ -99,6 +129,12 @@ final class ImageBytes {
         }
         for (int left = in.getCount(); left > 0; left--) {
             edit.results = edit.results.plus(new NodeName(in.getText()), client(in));
+        }
+        if (version == VERSION_OF_FORMAT_ONE) {
+            if (edit.index > 0) {
+                FormatOneRules.renumber(edit);
+            }
+            return edit.image();
         }
         for (int left = in.getCount(); left > 0; left--) {
             edit.tasks =

@@ -107,6 +107,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         try {
             image = ImageBytes.decode(Files.readAllBytes(path));
         } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(path, e);
             throw new IOException("the metadata snapshot " + path + " is damaged", e);
         }
         if (snapshot.getFile().getFileDigest() == null) {

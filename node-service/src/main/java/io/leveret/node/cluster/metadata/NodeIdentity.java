@@ -63,17 +63,25 @@ public final class NodeIdentity {
                 .raisedAbove(former.boot);
     }
 
+    /** The id of a data directory; empty for a new one. It changes nothing. */
+    public static Optional<UUID> storeIdIn(Path folder) throws IOException {
+        AtomicFile file = new AtomicFile(folder.resolve(FILE));
+        Optional<byte[]> bytes = file.read();
+        return bytes.isEmpty() ? Optional.empty() : Optional.of(read(file, bytes.get()).storeId);
+    }
+
     private static NodeIdentity read(AtomicFile file, byte[] bytes) throws IOException {
         try {
             RecordReader in = RecordReader.ofSealed(bytes);
             int version = in.getByte();
             if (version != VERSION) {
-                throw new CodecException("version " + version);
+                throw CodecException.unknown("version", version);
             }
             NodeIdentity identity = new NodeIdentity(file, ImageBytes.uuid(in), in.getVar());
             in.expectEnd();
             return identity;
         } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(file, e);
             throw new IOException("the identity file of this node is damaged", e);
         }
     }

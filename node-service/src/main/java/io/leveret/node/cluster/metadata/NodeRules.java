@@ -52,7 +52,7 @@ final class NodeRules {
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(command.node()) != null) {
                 PlacementEdit queue = new PlacementEdit(edit, placement);
-                if (isNewStore) {
+                if (isNewStore || (edit.isFormatOne && command.damaged().contains(placement.incarnation()))) {
                     queue.wipe(command.node());
                 } else if (command.damaged().contains(placement.incarnation())) {
                     queue.damaged(command.node());

@@ -225,7 +225,7 @@ final class PlacementEdit {
         if (isUncleanAllowed() && leadUnclean(empty, Promotion.Kind.UNCLEAN)) {
             return;
         }
-        isLost = !isDurable && !isAwaited(restarted);
+        isLost = !isDurable && (cluster.isFormatOne || !isAwaited(restarted));
     }
 
     /** Whether a live mirror waits for a member that may return with its memory, because the policy says so. */

@@ -43,6 +43,7 @@ final class StoredLog {
             });
             return image[0];
         } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(group, e);
             throw new IOException("the metadata in " + group + " is damaged: " + e.getMessage(), e);
         }
     }
@@ -55,18 +56,33 @@ final class StoredLog {
                 .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
                 .toList();
         for (LogSegmentPath each : segments) {
-            try {
-                LogSegment.readSegmentFile(
-                        each.getPath().toFile(),
-                        each.getStartEnd(),
-                        SizeInBytes.valueOf(RaftTuning.COMMAND_BYTES_MAX),
-                        CorruptionPolicy.EXCEPTION,
-                        null,
-                        visitor);
-            } catch (IOException | IllegalStateException e) {
-                throw new IOException(each.getPath() + ": " + e.getMessage(), e);
-            }
+            forEach(each, visitor);
         }
+    }
+
+    /** Visits the entries of one file. */
+    static void forEach(LogSegmentPath segment, Consumer<LogEntryProto> visitor) throws IOException {
+        try {
+            LogSegment.readSegmentFile(
+                    segment.getPath().toFile(),
+                    segment.getStartEnd(),
+                    SizeInBytes.valueOf(RaftTuning.COMMAND_BYTES_MAX),
+                    CorruptionPolicy.EXCEPTION,
+                    null,
+                    visitor);
+        } catch (IOException | IllegalStateException e) {
+            throw new IOException(segment.getPath() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Visits the bytes of each entry that has commands. */
+    static void forEachWithCommands(Path group, Consumer<byte[]> visitor) throws IOException {
+        forEach(group, entry -> {
+            byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
+            if (commands.length > 0) {
+                visitor.accept(commands);
+            }
+        });
     }
 
     /** The newest snapshot, or null. */

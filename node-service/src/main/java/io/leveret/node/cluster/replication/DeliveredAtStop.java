@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.cluster.replication.core.PlannedMove;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.runtime.AtomicFile;
@@ -43,6 +44,25 @@ public final class DeliveredAtStop {
 
     DeliveredAtStop() {}
 
+    /** Changes nothing. @throws UnknownFormatException when another release has written the file in the data folder */
+    public static void checkVersion(Path data) throws IOException {
+        Path file = data.resolve(FILE);
+        try {
+            new AtomicFile(file).read().ifPresent(DeliveredAtStop::open);
+        } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(file, e);
+        }
+    }
+
+    private static RecordReader open(byte[] bytes) {
+        RecordReader in = RecordReader.ofSealed(bytes);
+        int version = in.getByte();
+        if (version != VERSION) {
+            throw CodecException.unknown("version", version);
+        }
+        return in;
+    }
+
     /** Reads and deletes the file in the data folder. Blocks. Before any queue serves. */
     public void takeFrom(Path data) throws IOException {
         Path file = data.resolve(FILE);
@@ -53,8 +73,8 @@ public final class DeliveredAtStop {
         Files.delete(file);
         AtomicFile.fsyncFolder(data);
         try {
-            RecordReader in = RecordReader.ofSealed(bytes.get());
-            for (int left = in.getByte() == VERSION ? in.getCount() : 0; left > 0; left--) {
+            RecordReader in = open(bytes.get());
+            for (int left = in.getCount(); left > 0; left--) {
                 found.put(in.getVar(), new Note(in.getVar(), in.getRuns()));
             }
         } catch (CodecException e) {

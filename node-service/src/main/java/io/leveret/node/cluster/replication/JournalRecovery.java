@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.cluster.replication.core.ReplicaCheckpoint;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
@@ -11,6 +12,8 @@ import io.leveret.node.cluster.replication.core.ReplicaRecovery;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.journal.CheckpointReader;
 import io.leveret.node.journal.RecoveryVisitor;
+import io.leveret.node.runtime.UnknownFormatException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,6 +74,7 @@ final class JournalRecovery implements RecoveryVisitor {
             var restored = new ReplicaCheckpoint.Restored(in);
             streams.put(stream, new Stream(restored.state(), restored));
         } catch (CodecException | IndexOutOfBoundsException e) {
+            refuseIfUnknown(e);
             damaged(stream, "its checkpoint: " + e.getMessage());
             withoutCheckpoint.add(stream);
         }
@@ -88,6 +92,7 @@ final class JournalRecovery implements RecoveryVisitor {
             boolean isLive = found.restored != null && found.restored.stored(entry.id(), position);
             return isLive || (isUnsure && ReplicaRecovery.salvage(found.state, entry, position));
         } catch (CodecException e) {
+            refuseIfUnknown(e);
             damaged(stream, "record at " + position + ": " + e.getMessage());
             return false;
         }
@@ -110,6 +115,7 @@ final class JournalRecovery implements RecoveryVisitor {
         try {
             record = ReplicaRecordCodec.decode(payload);
         } catch (CodecException e) {
+            refuseIfUnknown(e);
             damaged(stream, "record at " + position + ": " + e.getMessage());
             return;
         }
@@ -118,6 +124,18 @@ final class JournalRecovery implements RecoveryVisitor {
         } catch (CodecException | IllegalStateException e) {
             damaged(stream, "record at " + position + ": " + e.getMessage());
             ReplicaRecovery.salvage(state, record, position);
+        }
+        if (type == ReplicaDisk.CONVERTED) {
+            ReplicaRecovery.commitOldest(state);
+        }
+    }
+
+    /** The checksum of the record has fitted. A repair would lose what another release has written. */
+    private static void refuseIfUnknown(RuntimeException failure) {
+        try {
+            StoredFormat.refuseIfUnknown("the journal", failure);
+        } catch (UnknownFormatException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -40,6 +40,9 @@ final class ReplicaDisk implements BodyReader {
     /** A transient message whose body had to leave memory, written like a backfilled one. A restart ignores it. */
     static final int PAGED = 101;
 
+    /** A record of {@link ReplicaRecordCodec} from a journal of format 1, which did not record what was committed. */
+    static final int CONVERTED = 102;
+
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisk.class);
     private static final byte[] NONE = new byte[0];
     private static final int START = 4;

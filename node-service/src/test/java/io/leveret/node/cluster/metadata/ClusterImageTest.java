@@ -190,6 +190,7 @@ class ClusterImageTest {
         Set<Class<?>> kinds = new java.util.HashSet<>();
         List<ClusterCommand> all = new ArrayList<>(commands());
         all.add(new ClusterCommand.RenameNode(n("a"), n("z")));
+        all.add(new ClusterCommand.OfFormatOne(vhost("v")));
         for (ClusterCommand command : all) {
             CommandCodec.Proposal proposal = new CommandCodec.Proposal(op(1, 2, 1), command);
             assertThat(CommandCodec.decode(CommandCodec.encode(proposal))).isEqualTo(proposal);

@@ -189,7 +189,7 @@ public final class ReplicaCheckpoint {
         public Restored(RecordReader in) {
             int version = in.getByte();
             if (version != VERSION) {
-                throw new CodecException("checkpoint of version " + version);
+                throw CodecException.unknown("checkpoint of version", version);
             }
             MessageId end = in.getId();
             MessageId baseEnd = in.getId();

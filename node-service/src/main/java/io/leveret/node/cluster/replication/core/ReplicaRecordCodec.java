@@ -298,7 +298,7 @@ public final class ReplicaRecordCodec {
                 new ReplicaRecord.DeadLettersSettled(in.getId(), in.getVar(), in.getId(), in.getRuns());
             case MOVE_ANNOUNCED ->
                 new ReplicaRecord.MoveAnnounced(in.getId(), in.getFlag(), in.getVar(), in.getFlag(), in.getRuns());
-            default -> throw new CodecException("record of type " + type);
+            default -> throw CodecException.unknown("record of type", type);
         };
     }
 
@@ -390,7 +390,7 @@ public final class ReplicaRecordCodec {
     static LiveMessage readEntry(RecordReader in) {
         int flags = in.getByte();
         if ((flags & ~FLAGS_KNOWN) != 0) {
-            throw new CodecException("unknown flags " + flags);
+            throw CodecException.unknown("unknown flags", flags);
         }
         MessageId id = in.getId();
         int bodyBytes = in.getInt();

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
 public final class ReplicaRecovery {
     private static final Consumer<LiveMessage> NOBODY = entry -> {};
 
+    /** The longest tail that a recovery of format 1 could undo. */
+    private static final int FORMAT_ONE_TAIL_MAX = 1 << 17;
+
     private ReplicaRecovery() {}
 
     /**
@@ -58,6 +61,13 @@ public final class ReplicaRecovery {
         live.setPosition(message, position);
         live.detach(message);
         state.tail().getLast().forgetMessage();
+    }
+
+    /** Bounds the tail after a record of format 1, which had no {@link ReplicaRecord.Committed}. */
+    public static void commitOldest(ReplicaState state) {
+        if (state.tailEvents() > FORMAT_ONE_TAIL_MAX) {
+            state.commit(state.tail().getFirst().event.id(), NOBODY, event -> {});
+        }
     }
 
     private static void backfill(ReplicaState state, MessageCopy copy, long position) {

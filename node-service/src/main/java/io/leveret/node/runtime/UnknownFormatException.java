@@ -1,0 +1,18 @@
+package io.leveret.node.runtime;
+
+import java.io.IOException;
+
+/** Stored data is intact, and in a format that this release does not know. That is no damage, so nothing may repair it. */
+public final class UnknownFormatException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    /**
+     * @param place the file
+     * @param found what is unknown in it, such as "version 7"
+     */
+    public UnknownFormatException(Object place, String found) {
+        super(place + " has a format that this release of Leveret cannot read: " + found
+                + ". It is not damaged, and stays as it is. Start the node with the release that wrote it: see"
+                + " docs/upgrading.md");
+    }
+}

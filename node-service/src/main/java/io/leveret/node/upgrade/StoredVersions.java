@@ -1,0 +1,79 @@
+package io.leveret.node.upgrade;
+
+import io.leveret.node.cluster.discovery.RosterFile;
+import io.leveret.node.cluster.metadata.FeatureFile;
+import io.leveret.node.cluster.metadata.ForceBootReport;
+import io.leveret.node.cluster.metadata.FormatOneMetadata;
+import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.replication.DeliveredAtStop;
+import io.leveret.node.journal.FormatOneJournal;
+import io.leveret.node.journal.JournalVersions;
+import io.leveret.node.runtime.UnknownFormatException;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the versions of everything in a data folder, before a start changes or repairs any of it. */
+public final class StoredVersions {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredVersions.class);
+
+    private StoredVersions() {}
+
+    /** Which parts of a data folder have format 1. */
+    record FormatOne(boolean isJournal, boolean isMetadata) {
+        boolean isAny() {
+            return isJournal || isMetadata;
+        }
+    }
+
+    private interface Reading {
+        void run() throws IOException;
+    }
+
+    /**
+     * The check for a node with a standby, which converts nothing.
+     *
+     * @throws IOException when this release cannot open the folder as it is
+     */
+    public static void requireCurrent(Path data) throws IOException {
+        if (FolderSwap.isUnfinished(data) || check(data).isAny()) {
+            throw new IOException("the data in " + data + " is that of release 0.1.0. Start the node once without"
+                    + " LEVERET_STANDBY, which converts it: see docs/upgrading.md");
+        }
+    }
+
+    /** @throws IOException when the folder has a feature flag or a format that this release does not know */
+    static FormatOne check(Path data) throws IOException {
+        new FeatureFile(data).check();
+        Path metadata = MetadataFolder.in(data);
+        Path journal = data.resolve(FolderSwap.JOURNAL);
+        despiteDamage(() -> NodeIdentity.storeIdIn(data));
+        despiteDamage(() -> new RosterFile(data).read());
+        despiteDamage(() -> ForceBootReport.read(metadata));
+        DeliveredAtStop.checkVersion(data);
+        boolean isOldJournal = FormatOneJournal.isIn(journal);
+        // Damaged metadata does not tell its format, but the journal beside it does.
+        FormatOne old = new FormatOne(
+                isOldJournal, isOldJournal ? MetadataFolder.hasLog(metadata) : FormatOneMetadata.isIn(metadata));
+        if (!old.isJournal()) {
+            JournalVersions.check(journal);
+        }
+        if (!old.isMetadata()) {
+            MetadataFolder.checkVersions(metadata);
+        }
+        return old;
+    }
+
+    /** Whoever needs a damaged file reports or repairs it. */
+    private static void despiteDamage(Reading reading) throws UnknownFormatException {
+        try {
+            reading.run();
+        } catch (UnknownFormatException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.debug("a version cannot be read: {}", e.toString());
+        }
+    }
+}

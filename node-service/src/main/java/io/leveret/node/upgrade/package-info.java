@@ -1,0 +1,5 @@
+/** Checks the formats of a data folder before a start, and converts those of release 0.1.0: see docs/upgrading.md. */
+@NullMarked
+package io.leveret.node.upgrade;
+
+import org.jspecify.annotations.NullMarked;
