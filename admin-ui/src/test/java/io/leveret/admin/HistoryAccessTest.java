@@ -2,6 +2,7 @@ package io.leveret.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.history.History;
 import io.leveret.model.view.ImportReport;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,10 +12,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 
 /** What the history shows to whom. */
 class HistoryAccessTest extends AdminTest {
     private static final String SHOVEL = "/parameters/shovel/%2F/moving";
+
+    @Autowired
+    private History recorded;
 
     @Test
     void theHistoryShowsOnlyWhatItsReaderMaySeeElsewhereAndNoPasswords() throws Exception {
@@ -44,6 +49,26 @@ class HistoryAccessTest extends AdminTest {
         assertThat(history("mgt"))
                 .contains("policy new")
                 .doesNotContain("elsewhere", "shovel parameter", "permission mgt", "definitions all");
+    }
+
+    @Test
+    void aPolicymakerUndoesAChangeByItsNumber() throws Exception {
+        NODE.on(
+                "DELETE /policies/%2F/ttl",
+                request -> {
+                    NODE.on("GET /policies/%2F/ttl", gone -> FakeNode.refused(404, "not_found", "no policy"));
+                    return FakeNode.empty(204);
+                });
+        put("DELETE", "/api/policies/%2F/ttl", "");
+        String undo = "/history/" + recorded.newest(1).get(0).change().id() + "/undo";
+
+        assertThat(PageClient.loggedIn(port, "mgt").post(undo, "").statusCode()).isEqualTo(403);
+        assertThat(NODE.changes()).extracting(FakeNode.Received::method).containsExactly("DELETE");
+        assertThat(PageClient.loggedIn(port, "pol").post(undo, "").statusCode()).isEqualTo(302);
+        assertThat(NODE.changes()).last().satisfies(change -> {
+            assertThat(change.method() + " " + change.target()).isEqualTo("PUT /policies/%2F/ttl");
+            assertThat(change.body()).contains("\"message-ttl\":60000");
+        });
     }
 
     private String history(String user) throws Exception {
