@@ -9,8 +9,11 @@ import io.leveret.model.NodeName;
 import io.leveret.node.runtime.FaultHandler;
 import java.io.Closeable;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -20,13 +23,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * thread of Hazelcast.
  */
 public final class HazelcastMembership implements Membership, Closeable {
+    /**
+     * A start cannot be aborted, and may take longer than its broker waits when it closes. The next broker of the process then
+     * waits for the port.
+     */
+    private static final Map<String, Semaphore> ADDRESSES = new ConcurrentHashMap<>();
+
+    private final Semaphore address;
     private final HazelcastInstance hazelcast;
     private final MemberList list;
     private final FaultHandler faults;
     /** The membership was closed, or its end was reported. */
     private final AtomicBoolean hasEnded = new AtomicBoolean();
 
-    private HazelcastMembership(MembershipSettings settings, HazelcastInstance hazelcast, FaultHandler faults) {
+    private HazelcastMembership(
+            MembershipSettings settings, HazelcastInstance hazelcast, Semaphore address, FaultHandler faults) {
+        this.address = address;
         this.hazelcast = hazelcast;
         this.list = new MemberList(settings.self().tickSeconds());
         this.faults = faults;
@@ -39,8 +51,18 @@ public final class HazelcastMembership implements Membership, Closeable {
      *     Without membership the node does not know which nodes are alive, so it must stop
      */
     public static HazelcastMembership start(MembershipSettings settings, FaultHandler faults) {
-        HazelcastInstance hazelcast = Hazelcast.newHazelcastInstance(HazelcastTuning.of(settings));
-        HazelcastMembership membership = new HazelcastMembership(settings, hazelcast, faults);
+        Semaphore address =
+                ADDRESSES.computeIfAbsent(settings.self().node() + " " + settings.port(), any -> new Semaphore(1));
+        address.acquireUninterruptibly();
+        HazelcastInstance hazelcast = null;
+        try {
+            hazelcast = Hazelcast.newHazelcastInstance(HazelcastTuning.of(settings));
+        } finally {
+            if (hazelcast == null) {
+                address.release();
+            }
+        }
+        HazelcastMembership membership = new HazelcastMembership(settings, hazelcast, address, faults);
         hazelcast.getLifecycleService().addLifecycleListener(membership::lifecycleChanged);
         hazelcast.getCluster().addMembershipListener(membership.new Events());
         membership.compare();
@@ -102,5 +124,8 @@ public final class HazelcastMembership implements Membership, Closeable {
     public void close() {
         hasEnded.set(true);
         hazelcast.getLifecycleService().terminate();
+        if (address.availablePermits() == 0) {
+            address.release();
+        }
     }
 }
