@@ -74,6 +74,16 @@ final class ClusterStatus {
                     .append(member.hasNonNull(key) ? member.path(key).asString() : "unknown");
         }
         member.path("waits_for").forEach(each -> line.append("\n  waits for ").append(each.asString("")));
+        JsonNode setAside = member.path("set_aside");
+        JsonNode named = setAside.path("first");
+        named.forEach(each -> line.append("\n  has set aside ").append(SetAsideVerbs.describe(each)));
+        int more = setAside.path("queues").asInt(0) - named.size();
+        if (more > 0) {
+            line.append("\n  and messages of ").append(more).append(" more queues: see list_set_aside");
+        }
+        if (!named.isEmpty()) {
+            line.append("\n  ").append(SetAsideVerbs.advice(name(member)));
+        }
         return line.toString();
     }
 

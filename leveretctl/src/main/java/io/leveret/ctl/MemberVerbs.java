@@ -18,8 +18,8 @@ final class MemberVerbs {
                         "join_cluster",
                         GROUP,
                         "Resets the node, so that its next start joins the cluster of another node",
-                        "[--disc|--ram] <existing_cluster_member>",
-                        List.of("--disc", "--ram"),
+                        "[--disc|--ram] [--force] <existing_cluster_member>",
+                        List.of("--disc", "--ram", "--force"),
                         1,
                         1,
                         MemberVerbs::join),
@@ -41,10 +41,14 @@ final class MemberVerbs {
                         1,
                         1,
                         MemberVerbs::update),
-                Verb.plain(
+                new Verb(
                         "reset",
                         GROUP,
-                        "Leaves the cluster when other nodes have the mirrored messages, and deletes the node's data",
+                        "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
+                        "[--force]",
+                        List.of("--force"),
+                        0,
+                        0,
                         call -> reset(call, "reset", "Resetting")),
                 Verb.plain(
                         "force_reset",
@@ -129,12 +133,17 @@ final class MemberVerbs {
         // The node has a time limit of its own, after which it says what was in the way.
         ControlClient client =
                 call.has("timeout") ? call.client() : call.client().withoutTimeout();
-        JsonNode answer = ControlClient.accepted(client.ask("POST", "/node/process/" + action, body))
+        JsonNode answer = ControlClient.accepted(client.ask(
+                        "POST", "/node/process/" + action + (call.has("force") ? "?discard=true" : ""), body))
                 .body();
         answer.path("deleted_queues")
                 .forEach(queue ->
                         call.print("Deleted queue '" + queue.path("name").asString("") + "' in vhost '"
                                 + queue.path("vhost").asString("") + "', which had no mirror"));
+        answer.path("set_aside").forEach(each -> call.print("Set aside " + SetAsideVerbs.describe(each)));
+        if (!answer.path("set_aside").isEmpty()) {
+            call.print(SetAsideVerbs.advice(call.node()));
+        }
         return answer;
     }
 
@@ -164,7 +173,7 @@ final class MemberVerbs {
         }
         printLosses(
                 call,
-                call.client().ask("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "unmirrored"), null));
+                call.client().ask("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "nothing"), null));
     }
 
     private static void printLosses(Call call, ControlClient.Answer answer) {
@@ -173,10 +182,14 @@ final class MemberVerbs {
                     CtlFailure.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
         }
         for (JsonNode queue : ControlClient.accepted(answer).body().path("only_copies")) {
-            boolean isKept = queue.path("kind").asString("").equals("not_in_sync");
             call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
-                    + queue.path("vhost").asString("")
-                    + (isKept ? "' loses the messages that its other replicas lack" : "' is lost: it has no mirror"));
+                    + queue.path("vhost").asString("") + "' "
+                    + switch (queue.path("kind").asString("")) {
+                        case "not_in_sync" -> "loses the messages that its other replicas lack";
+                        case "stale_promotion" ->
+                            "gets a leader that may lack messages, until the node with its whole copy returns";
+                        default -> "is lost: it has no mirror";
+                    });
         }
     }
 

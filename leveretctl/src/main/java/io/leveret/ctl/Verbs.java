@@ -21,6 +21,7 @@ final class Verbs {
                     ProcessVerbs.all(),
                     NodeVerbs.cluster(),
                     MemberVerbs.all(),
+                    SetAsideVerbs.all(),
                     QueueVerbs.replication(),
                     UserVerbs.all(),
                     PermissionVerbs.all(),

@@ -1,6 +1,5 @@
 package io.leveret.node;
 
-import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.amqp.server.AmqpServer;
@@ -14,27 +13,21 @@ import io.leveret.node.broker.event.DefinitionEvents;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
-import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.discovery.RosterFile;
-import io.leveret.node.cluster.discovery.RosterKeeper;
-import io.leveret.node.cluster.membership.HazelcastMembership;
-import io.leveret.node.cluster.membership.MembershipSettings;
-import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Comeback;
 import io.leveret.node.cluster.metadata.FeatureFile;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.FeatureKeeper;
 import io.leveret.node.cluster.metadata.MajorityListener;
-import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
-import io.leveret.node.cluster.metadata.Renaming;
+import io.leveret.node.cluster.metadata.StoredMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
-import io.leveret.node.cluster.placement.DeclarationPlacement;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
+import io.leveret.node.cluster.progress.ProgressExchange;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.FollowedCluster;
@@ -53,17 +46,17 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
-import io.leveret.node.runtime.SlowStart;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.setaside.SetAside;
 import io.leveret.node.shovel.Shovels;
 import io.leveret.node.shovel.StaticShovels;
 import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,7 +64,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,6 +136,12 @@ final class Broker {
     private final NodeIdentity identity;
     private final EventLoops loops;
     private final ForceBootWatch forceBoots;
+    private final ProgressExchange progress;
+    private final SetAside setAside;
+    private final CompletableFuture<Setback> setback = new CompletableFuture<>();
+    /** What the data folder said before this start. Only queues with messages need it. */
+    private StoredMetadata storedAtStart = StoredMetadata.NONE;
+
     private volatile @Nullable BrokerMetrics metrics;
     /**
      * @param data released when this broker is closed, or when this constructor fails
@@ -152,6 +150,7 @@ final class Broker {
     Broker(
             NodeConfig config,
             DataFolder data,
+            SetAside setAside,
             FaultHandler faults,
             String version,
             @Nullable TlsMaterial tls,
@@ -159,6 +158,7 @@ final class Broker {
             throws IOException {
         this.config = config;
         this.data = data;
+        this.setAside = setAside;
         this.pauses = pauses;
         this.faults = faults;
         boolean isComplete = false;
@@ -171,15 +171,14 @@ final class Broker {
             identity = NodeIdentity.raise(data.path(), randomness, clock);
             diskDeadline = open(new DiskDeadline(config.diskDeadline(), clock));
             journal = open(data.openJournal(clock, faults, diskDeadline));
-            DeclarationPlacement placement = settings.placement(randomness);
-            store = open(new RatisMetadataStore(settings.metadata(data.path()), identity, placement, clock, faults));
+            store = open(newStore());
             transport = open(new NettyPeerTransport(settings.peers(identity, handshakes), loops, randomness));
-            MetadataBarrier barrier =
-                    new MetadataBarrier(this::othersUp, store::applied, store::reach, transport, loops.next());
-            store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
+            answerWhenKnownEverywhere();
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, settings.replication(), config.isWitness()));
             forceBoots = recoverReplicas();
+            progress = open(
+                    new ProgressExchange(store, journal::durablePosition, data.path(), transport, loops.next(), clock));
             long deadline = config.publishDeadline().toNanos();
             queues = new ClusterQueueDirectory(
                     new ClusterQueueDirectory.Dependencies(store, replicas, transport, loops.next(), clock, deadline));
@@ -217,6 +216,17 @@ final class Broker {
         }
     }
 
+    private RatisMetadataStore newStore() throws IOException {
+        return new RatisMetadataStore(
+                settings.metadata(data.path()), identity, settings.placement(randomness), clock, faults);
+    }
+
+    private void answerWhenKnownEverywhere() {
+        MetadataBarrier barrier =
+                new MetadataBarrier(this::othersUp, store::applied, store::reach, transport, loops.next());
+        store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
+    }
+
     private BrokerEvents publishEvents(WorkerPool changes) {
         BrokerEvents events = new BrokerEvents(store, clock, vhosts::publishEvent);
         Predicate<String> isHidden = name -> name.equals(Migration.PARAMETER) || FeatureFlags.owns(name);
@@ -229,12 +239,32 @@ final class Broker {
     /** Reads the journal. What it has decides whether this node can return after a forced start. */
     private ForceBootWatch recoverReplicas() {
         replicas.recover();
+        if (settings.roster().members().size() > 1
+                && heldAtStart().values().stream().anyMatch(each -> each > 0)) {
+            storedAtStart = StoredMetadata.read(settings.metadata(data.path()));
+        }
         OtherSide others = new OtherSide(config, clock, randomness);
         return new ForceBootWatch(store, replicas.found(), settings.roster(), settings.metadata(data.path()), others);
     }
 
     ForceBootWatch forceBoots() {
         return forceBoots;
+    }
+
+    /** Completes when this broker must be closed and started again. Others may complete it. A blocked {@link #start} fails. */
+    CompletableFuture<Setback> setback() {
+        return setback;
+    }
+
+    /** The number of messages in each stream of the journal at the start. */
+    Map<Long, Long> heldAtStart() {
+        return replicas.found().held();
+    }
+
+    /** The metadata of this node, and the queues that it has known since its start. */
+    StoredMetadata known() {
+        StoredMetadata now = StoredMetadata.of(store.cluster());
+        return metrics == null ? storedAtStart.plus(now) : now.plus(storedAtStart);
     }
 
     private Bridges newBridges() {
@@ -295,7 +325,7 @@ final class Broker {
         // The first user and the definitions come from the other nodes, so a witness needs no such settings.
         Path file = config.isWitness() ? null : config.firstStart().definitions();
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
-        forceBoots.leftBehind().thenRun(() -> abandoned.completeExceptionally(new IOException("left behind")));
+        forceBoots.leftBehind().thenAccept(setback::complete);
         open(forceBoots).start(faults);
         FeatureKeeper features = keepFeatures();
         SeenProcesses seen = meetCluster();
@@ -338,42 +368,11 @@ final class Broker {
         return open(new FeatureKeeper(store, new FeatureFile(data.path()), control.version(), faults));
     }
 
-    /** Connects to the other nodes. Blocks until this node has caught up with a majority. */
     private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
-        SeenProcesses seen = new SeenProcesses(transport);
-        transport.listen(new PeersUp(store));
+        setback.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
         alarms.listenTo(transport);
-        // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
-        CompletionStage<?> caughtUp = store.start();
-        transport.start();
-        Roster roster = settings.roster();
-        linkTo(roster);
-        if (config.standby() == null) {
-            // A node with a standby is alone in its cluster, and takes over sooner without this.
-            MembershipSettings members = settings.membership(identity);
-            // Hazelcast looks for others for some seconds. Until then the links tell who is alive.
-            open(new SlowStart<>(
-                    "membership", () -> HazelcastMembership.start(members, faults), seen::listenTo, faults));
-        }
-        await(caughtUp);
-        while (!config.self().equals(store.cluster().addresses().get(config.nodeName()))) {
-            List<MemberAddress> voters = roster.members().stream()
-                    .filter(each -> store.voters().contains(each.name()))
-                    .toList();
-            await(store.propose(new ClusterCommand.PutAddress(config.self(), voters))
-                    .handle((outcome, failure) -> true));
-        }
-        Renaming.finish(MetadataFolder.in(data.path()), store, abandoned);
-        open(new RosterKeeper(store, new RosterFile(data.path()), roster.clusterId(), this::linkTo, faults));
-        return seen;
-    }
-
-    private void linkTo(Roster roster) {
-        transport.members(roster.members().stream()
-                .filter(each -> !each.name().equals(config.nodeName()))
-                .collect(Collectors.toMap(
-                        MemberAddress::name,
-                        each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
+        return new ClusterContact(settings, data, store, transport, progress, opened, faults)
+                .make(identity, setback, abandoned);
     }
 
     private void startReplicas(SeenProcesses seen) throws IOException, InterruptedException, ExecutionException {
@@ -383,7 +382,9 @@ final class Broker {
                             + " holds queues, so it cannot become a witness. Start it as before and reset it, or let the cluster forget it");
         }
         replicas.deliveredAtStop().takeFrom(data.path());
-        forceBoots.bringUp(() -> await(replicas.start()), abandoned);
+        boolean isReturning = new Comeback(settings.metadata(data.path())).isReturning();
+        forceBoots.bringUp(
+                () -> replicas.sortOut(storedAtStart, isReturning, setAside), () -> await(replicas.start()), abandoned);
         PlacementController placement = open(new PlacementController(
                 store,
                 alarms.exceptSuspended(seen),
@@ -465,6 +466,7 @@ final class Broker {
                     MOVE_WITHIN.multipliedBy(2),
                     "some leaders were not handed over");
         }
+        waitFor(progress.lastRound(), MOVE_WITHIN, "the progress of the other nodes was not stored");
         replicas.deliveredAtStop().storeIn(data.path());
         opened.close();
     }

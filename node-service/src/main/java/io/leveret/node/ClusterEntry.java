@@ -2,6 +2,7 @@ package io.leveret.node;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.node.cluster.discovery.Claims;
 import io.leveret.node.cluster.discovery.ClusterSearch;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.discovery.OwnerFile;
@@ -45,6 +46,7 @@ final class ClusterEntry {
 
     private final NodeConfig config;
     private final RosterFile file;
+    private final Claims claims;
     private final NodeClock clock;
     private final Randomness randomness;
     private final BooleanSupplier isStopAsked;
@@ -57,6 +59,7 @@ final class ClusterEntry {
     ClusterEntry(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopAsked) {
         this.config = config;
         this.file = new RosterFile(config.data());
+        this.claims = new Claims(config.data());
         this.clock = clock;
         this.randomness = randomness;
         this.isStopAsked = isStopAsked;
@@ -122,7 +125,29 @@ final class ClusterEntry {
             findFirst();
         }
         claim();
+    }
+
+    /** The node waits for nobody any more. */
+    void entered() {
         obstacle = "";
+    }
+
+    Claims claims() {
+        return claims;
+    }
+
+    /** An operator takes this node out of its cluster, so it does not return when that cluster calls. */
+    void leave() throws IOException {
+        Optional<Roster> own;
+        try {
+            own = stored();
+        } catch (IOException e) {
+            return; // a reset must work with a damaged roster, too
+        }
+        if (own.isPresent()) {
+            claims.noteLeft(own.get().clusterId(), true);
+            claims.remove(own.get());
+        }
     }
 
     private void warnIfSettingsLeadElsewhere(Roster roster) {
@@ -135,7 +160,7 @@ final class ClusterEntry {
                 : listed.stream().noneMatch(roster::has);
         if (isElsewhere) {
             LOG.warn(
-                    "the settings name other nodes, but the data of this node belongs to the cluster of {}, and it stays there. To move it, use join_cluster, which deletes its data",
+                    "the settings name other nodes, but the data of this node belongs to the cluster of {}, and it stays there. To move it, use join_cluster, which sets its messages aside",
                     roster.members().stream().map(MemberAddress::name).toList());
         }
     }
@@ -162,12 +187,19 @@ final class ClusterEntry {
         if (self.equals(last) || !roster.has(self.node())) {
             return;
         }
-        if (last != null && hasTwin(roster)) {
-            throw new IOException(
-                    "the data in " + config.data() + " is a copy: " + self.node()
-                            + " runs already. Give this node another name and an empty data folder, or stop the other one for good");
+        if (last != null) {
+            refuseTwin(roster);
         }
         owners.write(self);
+    }
+
+    /** @throws IOException when another process runs under this node's name */
+    void refuseTwin(Roster roster) throws IOException {
+        if (hasTwin(roster)) {
+            throw new IOException(
+                    "the data in " + config.data() + " is a copy: " + config.nodeName()
+                            + " runs already. Give this node another name and an empty data folder, or stop the other one for good");
+        }
     }
 
     /** Does the part of a {@link Renaming} that comes before the store opens. Returns false if there is none to do. */
@@ -259,6 +291,7 @@ final class ClusterEntry {
             MetadataFolder.prepareToJoin(MetadataFolder.in(config.data()));
         }
         file.write(cluster.with(config.self()));
+        claims.noteLeft(cluster.clusterId(), false);
         LOG.info(
                 "{} enters the cluster of {}",
                 config.nodeName(),
@@ -375,15 +408,16 @@ final class ClusterEntry {
         return answers;
     }
 
-    /** Most starts ask nobody, and need no HTTP client. */
-    private Greetings greetings() {
+    /** A node that is alone asks nobody, and needs no HTTP client. Any thread. */
+    synchronized Greetings greetings() {
         if (greetings == null) {
             greetings = new Greetings(config.secret(), clock, randomness);
         }
         return greetings;
     }
 
-    private void pause(List<String> problems) {
+    /** Says what the node waits for, and waits a moment. @throws IllegalStateException when the broker is stopped */
+    void pause(List<String> problems) {
         String line = String.join("; ", problems);
         if (!line.equals(obstacle)) {
             obstacle = line;

@@ -66,6 +66,40 @@ record DataFolder(Path path, @Nullable Lease lease) {
         return FolderLock.take(path);
     }
 
+    /** Work on the files of a broker that is closed. */
+    @FunctionalInterface
+    interface Work<T> {
+        T run() throws IOException;
+    }
+
+    /** Does the work under {@link #lockWithoutLease}. */
+    <T> T locked(Work<T> work) throws IOException {
+        FolderLock held = lockWithoutLease();
+        try {
+            return work.run();
+        } finally {
+            held.close();
+        }
+    }
+
+    /** As {@link Work}, without a result. */
+    @FunctionalInterface
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /** As {@link #locked}. */
+    void change(Change change) throws IOException {
+        locked(() -> {
+            change.run();
+            return true;
+        });
+    }
+
+    boolean hasJournal() throws IOException {
+        return FileTree.exists(path.resolve(JOURNAL));
+    }
+
     /** Deletes messages and metadata. Other files stay, such as the secret. The caller holds the lock. */
     void reset(Randomness randomness, NodeClock clock) throws IOException {
         new AtomicFile(path.resolve(RESETTING)).write(new byte[0]);

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * a new majority, and they do -------------------------> the same: those left behind may be a majority of their own
  * a majority, and others serve without this node ------> an error in the log: the cluster is split
  * a replica is merged after a return ------------------> the report says so
- * a member is down, and serves another cluster --------> an error in the log of both
+ * a member is down ------------------------------------> it is called, in case it serves another cluster
  * the cluster has two voters --------------------------> a warning in the log
  * </pre>
  */
@@ -52,7 +52,7 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootWatch.class);
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
     /** In looks. The first question loads an HTTP client, which must not slow down the failover. */
-    private static final int ABSENT_ASKED_EVERY = 5;
+    private static final int ABSENT_ASKED_AFTER = 2;
 
     private final RatisMetadataStore store;
     private final FoundMessages found;
@@ -60,7 +60,7 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
     private final Path folder;
     private final Comeback comeback;
     private final OtherSide others;
-    private final CompletableFuture<Standing> leftBehind = new CompletableFuture<>();
+    private final CompletableFuture<Setback> leftBehind = new CompletableFuture<>();
     private volatile CompletableFuture<List<Standing>> asked = CompletableFuture.completedFuture(List.of());
     private volatile @Nullable Worker worker;
     /** Null until the node is up. */
@@ -104,37 +104,25 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
         Objects.requireNonNull(worker).ring();
     }
 
-    /** Completes when the broker must be closed, and be started again after {@link #prepareReturn}. */
-    CompletableFuture<Standing> leftBehind() {
+    /** Completes when the broker must be closed and started again. */
+    CompletableFuture<Setback> leftBehind() {
         return leftBehind;
     }
 
-    /** See {@link Comeback#prepare}. */
-    void prepareReturn() throws IOException {
-        comeback.prepare(leftBehind.join(), store.storeId(), found.held());
-    }
-
     /** See {@link OtherSide#answer}. */
-    Standing standing(NodeName asking, @Nullable String clusterId) throws IOException {
-        if (clusterId != null && !clusterId.equals(atStart.clusterId())) {
-            others.askedByStranger(asking);
-        }
+    Standing standing(NodeName asking) throws IOException {
         return OtherSide.answer(store, atStart, folder, asking, isSettled);
     }
 
     /** Starts the replicas of a node that has caught up. On the thread of the start. */
-    void bringUp(Departure.Start nodeUp, CompletableFuture<?> aborted)
+    void bringUp(Departure.Start sortOut, Departure.Start nodeUp, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
         if (!settle()) {
             throw new ExecutionException("another node went on without it after a force_boot. Start it first", null);
         }
         refuseSplit();
-        boolean isReturn = comeback.caughtUp();
-        if (isReturn) {
-            ForceBootReport.read(folder).lines().stream()
-                    .filter(each -> each.fate() == Fate.ABANDONED)
-                    .forEach(ForceBootWatch::log);
-        }
+        sortOut.run();
+        comeback.caughtUp();
         new ForcedStart(store, folder, aborted).run(nodeUp, found);
         comeback.recorded(store.boot());
         report = ForceBootReport.read(folder);
@@ -203,7 +191,11 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
                     .filter(each -> each.generation() > own)
                     .max(Comparator.comparingInt(Standing::generation)
                             .thenComparingInt(each -> each.formerCopies().size()))
-                    .ifPresent(leftBehind::complete);
+                    // A node that was up learns it again at its next start, when it has counted its messages anew.
+                    .ifPresent(survivor -> leftBehind.complete(new Setback(
+                            survivor.node() + " went on without this node after a force_boot",
+                            report == null ? survivor : null,
+                            false)));
         }
     }
 
@@ -232,14 +224,14 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
         hadTwoVoters = hasTwo;
     }
 
-    /** A node that lost its disk, and whose settings name no other node, founds a cluster of its own. */
+    /** A node that lost its disk, and whose settings name no other node, founds a cluster of its own. The question tells it of this one. */
     private void askAbsentMembers() {
         ClusterImage image = store.cluster();
         List<MemberAddress> absent = image.addresses().values().stream()
                 .filter(each -> !image.isLive(each.name()))
                 .toList();
         looksWithAbsent = absent.isEmpty() ? 0 : looksWithAbsent + 1;
-        if (looksWithAbsent % ABSENT_ASKED_EVERY == 0) {
+        if (looksWithAbsent >= ABSENT_ASKED_AFTER) {
             others.ask(new Roster(atStart.clusterId(), absent), Set.of(), answer -> false);
         }
     }

@@ -56,7 +56,8 @@ final class MemberStatus {
                 store == null ? null : store.boot(),
                 state,
                 image.isDraining(name),
-                waitsFor(state, obstacle));
+                waitsFor(state, obstacle),
+                null);
         List<MemberView> others = Stream.of(controls.keySet(), roles.voters(), roles.learners())
                 .flatMap(names -> names.stream())
                 .distinct()
@@ -77,7 +78,8 @@ final class MemberStatus {
                 node == null ? null : node.boot(),
                 null,
                 image.isDraining(name),
-                roles.learners().contains(name) ? List.of(toCatchUp(name)) : List.of());
+                roles.learners().contains(name) ? List.of(toCatchUp(name)) : List.of(),
+                null);
     }
 
     private static String role(boolean isWitness) {
@@ -105,7 +107,7 @@ final class MemberStatus {
 
     private String toStart(String obstacle) {
         if (store == null) {
-            return obstacle.isEmpty() ? "its data to be read" : "a cluster: " + obstacle;
+            return obstacle.isEmpty() ? "its data to be read" : roster == null ? "a cluster: " + obstacle : obstacle;
         }
         if (roles.equals(RaftRoles.UNKNOWN)) {
             return "the nodes " + controls.keySet() + ": all to found a cluster, or a majority to let it join";

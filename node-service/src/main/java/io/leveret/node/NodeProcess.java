@@ -1,31 +1,19 @@
 package io.leveret.node;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.cluster.discovery.Greeting;
-import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.FeatureFile;
-import io.leveret.node.cluster.metadata.ForceBoot;
-import io.leveret.node.cluster.metadata.ForceBootReport;
-import io.leveret.node.cluster.metadata.MetadataFolder;
-import io.leveret.node.cluster.metadata.MetadataSettings;
-import io.leveret.node.cluster.metadata.Renaming;
-import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.control.ControlScope;
-import io.leveret.node.control.KnownMembers;
 import io.leveret.node.control.MemberControl;
 import io.leveret.node.control.NodeControl;
 import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
-import io.leveret.node.runtime.FolderLock;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
 import io.leveret.node.standby.Standby;
 import io.leveret.node.standby.StandbySettings;
 import io.leveret.node.tls.TlsMaterial;
@@ -36,7 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -56,10 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>A standby is in the state waiting before it starts, as long as another process has the data folder. A stopped
  * node is in the state leaving while it is reset.
  */
-final class NodeProcess implements NodeControl, MemberControl {
+final class NodeProcess implements NodeControl, MemberCommands.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
-    private static final Duration LEAVE_WITHIN = Duration.ofMinutes(2);
-    private static final Duration CONTACT_WITHIN = Duration.ofSeconds(30);
 
     private final NodeConfig config;
     private final FaultHandler faults;
@@ -71,6 +56,10 @@ final class NodeProcess implements NodeControl, MemberControl {
     private final Randomness randomness = new SecureRandomness();
     private final DataFolder ownData;
     private final ClusterEntry entry;
+    private final SetAside setAside;
+    private final ClosedFolder folder;
+    private final Admission admission;
+    private final MemberCommands commands;
     private final BlockingThread restarts;
     private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
     private volatile @Nullable Broker broker;
@@ -96,6 +85,10 @@ final class NodeProcess implements NodeControl, MemberControl {
         this.restarts = new BlockingThread("restart", fault -> faults.fatal(String.valueOf(fault.getMessage()), fault));
         this.ownData = new DataFolder(config.data(), null);
         this.entry = new ClusterEntry(config, clock, randomness, () -> isStopAsked);
+        this.setAside = new SetAside(config.data(), clock);
+        this.folder = new ClosedFolder(config, entry, setAside, faults, version);
+        this.admission = new Admission(config, entry, folder, clock);
+        this.commands = new MemberCommands(config, version, this, state, entry, folder, admission);
     }
 
     @Override
@@ -131,6 +124,8 @@ final class NodeProcess implements NodeControl, MemberControl {
     private void startUnlessStopped() {
         try {
             startBroker();
+        } catch (ForgottenException e) {
+            LOG.error("{}", e.getMessage());
         } catch (IllegalStateException e) {
             if (!isStopAsked) {
                 throw e;
@@ -175,31 +170,40 @@ final class NodeProcess implements NodeControl, MemberControl {
         }
     }
 
-    /** Returns false if a forced start has left this node behind. The broker is closed then, and the next one returns. */
+    /** Returns false after a setback. The broker is closed then, and the data folder is prepared for the next one. */
     private boolean start(Broker opened) throws IOException, InterruptedException, ExecutionException {
-        ForceBootWatch watch = opened.forceBoots();
         try {
             opened.start();
         } catch (ExecutionException e) {
-            if (!watch.leftBehind().isDone()) {
+            if (!opened.setback().isDone()) {
                 throw e;
             }
-            opened.abandon();
-            withFolder(watch::prepareReturn);
+        }
+        if (opened.setback().isDone()) {
+            giveUp(opened);
             return false;
         }
-        watch.leftBehind().thenRun(() -> restarts.execute(() -> restart(opened)));
+        opened.setback().thenRun(() -> restarts.execute(() -> restart(opened)));
         return true;
     }
 
-    /** The broker was paused while another node was forced to go on. It returns like one that has crashed. */
-    private void restart(Broker paused) {
+    private void giveUp(Broker failed) throws IOException {
+        Setback setback = failed.setback().join();
+        LOG.warn("the broker starts again: {}", setback.why());
+        broker = null;
+        failed.abandon();
+        ownData.change(() -> folder.prepareAfter(setback, failed.known(), failed.heldAtStart()));
+    }
+
+    /** A running broker returns like one that has crashed. */
+    private void restart(Broker running) {
         synchronized (lock) {
-            if (broker == paused && !isStopAsked) {
-                LOG.warn("another node went on without this one after a force_boot, so the broker starts again");
+            if (broker == running && !isStopAsked) {
                 state.stopping();
-                broker = null;
-                paused.abandon();
+                MemberCommands.unchecked(() -> {
+                    giveUp(running);
+                    return true;
+                });
                 startUnlessStopped();
             }
         }
@@ -209,12 +213,14 @@ final class NodeProcess implements NodeControl, MemberControl {
         StandbySettings settings = config.standby();
         if (settings == null) {
             state.starting();
-            withFolder(() -> {
+            ownData.change(() -> {
                 PartSettings.upgrade(config).run();
                 ownData.finishReset(randomness, clock);
                 entry.find();
+                admission.awaitStart();
+                entry.entered();
             });
-            return new Broker(config, ownData, faults, version, tls, state::paused);
+            return new Broker(config, ownData, setAside, faults, version, tls, state::paused);
         }
         StoredVersions.requireCurrent(config.data());
         state.waiting();
@@ -226,7 +232,7 @@ final class NodeProcess implements NodeControl, MemberControl {
         Standby.Turn turn = standby.await(this::rehearse);
         state.starting();
         DataFolder data = new DataFolder(turn.folder(), turn.lease());
-        return new Broker(config, data, faults, version, tls, state::paused);
+        return new Broker(config, data, setAside, faults, version, tls, state::paused);
     }
 
     /**
@@ -239,7 +245,7 @@ final class NodeProcess implements NodeControl, MemberControl {
             Path empty = Files.createTempDirectory("leveret-rehearsal");
             try {
                 Broker rehearsed =
-                        new Broker(config, new DataFolder(empty, null), faults, version, tls, isPaused -> {});
+                        new Broker(config, new DataFolder(empty, null), setAside, faults, version, tls, isPaused -> {});
                 broker = rehearsed;
                 try {
                     rehearsed.rehearse();
@@ -298,118 +304,22 @@ final class NodeProcess implements NodeControl, MemberControl {
 
     @Override
     public void forceBoot() {
-        whileStopped(() -> {
-            force(Set.of());
-            return true;
-        });
-    }
-
-    private void force(Set<NodeName> forgotten) throws IOException {
-        Roster roster = entry.stored().orElseThrow(() -> new IOException("this node has no metadata to continue with"));
-        List<Standing> serving = new OtherSide(config, clock, randomness)
-                .ask(roster, Set.of(), any -> true)
-                .join();
-        if (!serving.isEmpty()) {
-            throw new IOException(serving.get(0).node()
-                    + " serves this cluster, which a forced start would split. Start this node with start_app");
-        }
-        withFolder(() -> ForceBoot.prepare(metadata(), forgotten));
-    }
-
-    private MetadataSettings metadata() throws IOException {
-        return PartSettings.of(config, config.data(), version, null).metadata(config.data());
-    }
-
-    @Override
-    public ClusterImage storedMetadata() {
-        return whileStopped(() -> ForceBoot.preview(metadata()));
-    }
-
-    @Override
-    public void forgetOffline(NodeName node) {
-        if (node.equals(config.nodeName())) {
-            throw new IllegalStateException("a node cannot forget itself. Run the command on the node that remains");
-        }
-        whileStopped(() -> {
-            force(Set.of(node));
-            return true;
-        });
-    }
-
-    @Override
-    public void rename(NodeName to) {
-        whileStopped(() -> {
-            if (!entry.hasData()) {
-                throw new IOException("this node has no data. Just start it under the new name");
-            }
-            withFolder(() -> new Renaming(config.nodeName(), to).store(metadata()));
-            return true;
-        });
-    }
-
-    @Override
-    public Standing standing(NodeName asking, @Nullable String clusterId) {
-        Broker running = broker;
-        if (running == null || state.isStarting()) {
-            throw new IllegalStateException("the broker does not run");
-        }
-        return unchecked(() -> running.forceBoots().standing(asking, clusterId));
-    }
-
-    @Override
-    public ForceBootReport forceBootReport() {
-        return unchecked(() -> ForceBootReport.read(MetadataFolder.in(config.data())));
+        commands.forceBoot();
     }
 
     @Override
     public MemberControl member() {
-        return this;
+        return commands;
     }
 
     @Override
-    public KnownMembers known() {
-        Broker running = broker;
-        return new MemberStatus(config, unchecked(entry::stored).orElse(null), running == null ? null : running.store())
-                .known(state(), version, entry.obstacle());
+    public @Nullable Broker broker() {
+        return broker;
     }
 
     @Override
-    public List<String> features() {
-        return unchecked(new FeatureFile(config.data())::read);
-    }
-
-    @Override
-    public Greeting greeting() {
-        return unchecked(entry::greeting);
-    }
-
-    @Override
-    public List<QueueName> reset(boolean isForced) {
-        return whileStopped(() -> {
-            boolean hasOthers = !isForced
-                    && entry.hasData()
-                    && entry.stored().orElseThrow().members().size() > 1;
-            List<QueueName> lost = hasOthers ? leave() : List.of();
-            withFolder(() -> ownData.reset(randomness, clock));
-            LOG.info("this node was reset: it has no data, and belongs to no cluster");
-            return lost;
-        });
-    }
-
-    private List<QueueName> leave() throws IOException, InterruptedException {
-        withFolder(entry::claim);
-        long end = clock.nanoTime() + LEAVE_WITHIN.toNanos();
-        while (true) {
-            Optional<List<QueueName>> lost = tryToLeave(Duration.ofNanos(Math.max(0, end - clock.nanoTime())));
-            if (lost.isPresent()) {
-                return lost.get();
-            }
-            LOG.warn("other nodes failed while this one left, so it takes part again until its queues are safe");
-        }
-    }
-
-    private Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException {
-        Broker leaving = new Broker(config, ownData, faults, version, tls, isPaused -> {});
+    public Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException {
+        Broker leaving = new Broker(config, ownData, setAside, faults, version, tls, isPaused -> {});
         state.leaving();
         broker = leaving;
         try {
@@ -422,44 +332,7 @@ final class NodeProcess implements NodeControl, MemberControl {
     }
 
     @Override
-    public Optional<List<QueueName>> join(String control) {
-        return whileStopped(() -> {
-            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
-            if (entry.isMemberOf(cluster)) {
-                return Optional.empty();
-            }
-            List<QueueName> lost = reset(false);
-            withFolder(() -> entry.enter(cluster, true));
-            return Optional.of(lost);
-        });
-    }
-
-    @Override
-    public void updateMembers(String control) {
-        whileStopped(() -> {
-            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
-            if (!entry.isMemberOf(cluster)) {
-                throw new IOException(
-                        "the node at " + control + " does not have this one in its cluster. Use join_cluster");
-            }
-            withFolder(() -> entry.enter(cluster, false));
-            return true;
-        });
-    }
-
-    /** Work of an operator's command. */
-    @FunctionalInterface
-    private interface Command<T> {
-        T run() throws IOException, InterruptedException;
-    }
-
-    /** Work on the files of a broker that is closed. */
-    @FunctionalInterface
-    private interface FileWork {
-        void run() throws IOException;
-    }
-
-    private <T> T whileStopped(Command<T> command) {
+    public <T> T whileStopped(MemberCommands.Command<T> command) {
         if (config.standby() != null) {
             throw new IllegalStateException("a node with a standby belongs to no cluster");
         }
@@ -467,30 +340,10 @@ final class NodeProcess implements NodeControl, MemberControl {
         if (!state.isStarting()) {
             synchronized (lock) {
                 if (broker == null) {
-                    return unchecked(command);
+                    return MemberCommands.unchecked(command);
                 }
             }
         }
         throw new IllegalStateException("the broker must be stopped first");
-    }
-
-    private static <T> T unchecked(Command<T> command) {
-        try {
-            return command.run();
-        } catch (IOException e) {
-            throw new IllegalStateException(e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Interruption.keep();
-            throw new IllegalStateException("this node is stopping", e);
-        }
-    }
-
-    private void withFolder(FileWork work) throws IOException {
-        FolderLock held = ownData.lockWithoutLease();
-        try {
-            work.run();
-        } finally {
-            held.close();
-        }
     }
 }

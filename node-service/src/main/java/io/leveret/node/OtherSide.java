@@ -67,7 +67,7 @@ final class OtherSide {
             greetings = new Greetings(config.secret(), clock, randomness);
         }
         return greetings
-                .standing(member.control(), config.nodeName(), clusterId)
+                .standing(member.control(), config.self(), clusterId)
                 .thenApply(answer -> answer.filter(each -> isOf(clusterId, each, member.name())));
     }
 
@@ -78,20 +78,10 @@ final class OtherSide {
         }
         if (strangers.add(member)) {
             LOG.error(
-                    "member {} serves another cluster: it was wiped or reset, and has not joined again. Its clients do not see the queues of this one. Let it join, or use forget_cluster_node",
+                    "member {} serves another cluster: it was wiped or reset, and has not joined again. Its clients do not see the queues of this one. Run join_cluster on it, or use forget_cluster_node",
                     member);
         }
         return false;
-    }
-
-    /** A node of another cluster counts this one as a member. */
-    void askedByStranger(NodeName asking) {
-        if (strangers.add(asking)) {
-            LOG.error(
-                    "{} counts this node as a member, but this node serves another cluster. If it has lost its data, run stop_app, join_cluster {} and start_app on it. Otherwise run forget_cluster_node there",
-                    asking,
-                    asking);
-        }
     }
 
     /** The answer to such a question. */

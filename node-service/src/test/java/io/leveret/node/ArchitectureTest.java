@@ -53,10 +53,12 @@ class ArchitectureTest {
                             "broker.event",
                             "tls",
                             "runtime")),
+            entry("setaside", Set.of("broker.message", "broker.definitions", "runtime")),
             entry("cluster.membership", Set.of("runtime")),
             entry("cluster.peer", Set.of("tls", "runtime")),
             entry("cluster.metadata", Set.of("broker.message", "broker.definitions", "runtime")),
             entry("cluster.discovery", Set.of("broker.message", "cluster.metadata", "runtime")),
+            entry("cluster.progress", Set.of("broker.message", "cluster.metadata", "cluster.peer", "runtime")),
             entry("cluster.placement", Set.of("broker.definitions", "cluster.metadata", "runtime")),
             entry("cluster.replication.core", Set.of("broker.message", "broker.queue")),
             entry(
@@ -66,6 +68,7 @@ class ArchitectureTest {
                             "broker.definitions",
                             "broker.message",
                             "broker.queue",
+                            "setaside",
                             "journal",
                             "cluster.peer",
                             "cluster.metadata",
@@ -145,6 +148,8 @@ class ArchitectureTest {
                             "cluster.replication",
                             "cluster.origin",
                             "cluster.discovery",
+                            "cluster.progress",
+                            "setaside",
                             "runtime")));
 
     /** Libraries that only the named packages may use. */

@@ -15,6 +15,7 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.MemberControl.Reset;
 import io.leveret.node.runtime.AtomicFile;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -52,13 +53,13 @@ class ClusteringTest extends WholeNodesTest {
                         new VhostName("/"), "ha", "^ha", ApplyTo.QUEUES, 0, Map.of("ha-mode", "all"))))
                 .toCompletableFuture()
                 .get();
-        assertThatThrownBy(() -> b.process.reset(false)).hasMessageContaining("must be stopped");
+        assertThatThrownBy(() -> b.process.member().reset(Reset.SAVING)).hasMessageContaining("must be stopped");
 
         Queue<QueueName> lost = new ConcurrentLinkedQueue<>();
         atOnce(
                 each -> {
                     each.stopBroker();
-                    lost.addAll(each.reset(false));
+                    lost.addAll(each.member().reset(Reset.SAVING).deleted());
                 },
                 b,
                 c);
@@ -67,7 +68,8 @@ class ClusteringTest extends WholeNodesTest {
 
         atOnce(
                 each -> {
-                    assertThat(each.join(a.address.control())).isPresent();
+                    assertThat(each.member().join(a.address.control(), Reset.SAVING))
+                            .isPresent();
                     each.startBroker();
                 },
                 b,
@@ -76,8 +78,10 @@ class ClusteringTest extends WholeNodesTest {
 
         // The founder is not needed any more, either.
         a.process.stopBroker();
-        assertThat(a.process.join(b.address.control())).as("a member already").isEmpty();
-        a.process.reset(false);
+        assertThat(a.process.member().join(b.address.control(), Reset.SAVING))
+                .as("a member already")
+                .isEmpty();
+        a.process.member().reset(Reset.SAVING);
         c.awaitMembers("b", "c");
         c.expectAll("ha.orders");
     }
@@ -97,7 +101,7 @@ class ClusteringTest extends WholeNodesTest {
             // The handover waits a second for this consumer, which never acks.
             connection.createChannel().basicConsume("orders", false, (tag, delivery) -> {}, tag -> {});
             c.process.stopBroker();
-            reset = threads.submit(() -> c.process.reset(false));
+            reset = threads.submit(() -> c.process.member().reset(Reset.SAVING));
             log.await("so it hands its leaders over");
             a.store().suspend(true);
             await().until(() -> a.process.state().equals("paused"));
@@ -121,7 +125,7 @@ class ClusteringTest extends WholeNodesTest {
         atOnce(NodeProcess::startBroker, a, b, c);
         a.fill("wiped");
         a.process.stopBroker();
-        a.process.reset(true);
+        a.process.member().reset(Reset.FORCED);
 
         try (LoggedLines log = new LoggedLines()) {
             a.process.startBroker();
@@ -134,7 +138,7 @@ class ClusteringTest extends WholeNodesTest {
         assertThat(a.store().cluster().placements()).containsOnlyKeys(QueueName.of("/", "own"));
 
         a.process.stopBroker();
-        a.process.join(c.address.control());
+        a.process.member().join(c.address.control(), Reset.SAVING);
         a.process.startBroker();
         a.expectAll("theirs");
         await().until(() ->
@@ -147,7 +151,7 @@ class ClusteringTest extends WholeNodesTest {
         await().until(() -> !b.store().cluster().isLive(c.address.name()));
         b.store().propose(new ClusterCommand.ForgetNode(c.address.name()));
         b.awaitMembers("a", "b");
-        assertThat(c.process.reset(false)).isEmpty();
+        assertThat(c.process.member().reset(Reset.SAVING).deleted()).isEmpty();
     }
 
     @Test
@@ -178,7 +182,7 @@ class ClusteringTest extends WholeNodesTest {
         a.store().suspend(true);
         await().until(() -> a.process.state().equals("paused"));
         a.process.stopBroker();
-        a.process.reset(true);
+        a.process.member().reset(Reset.FORCED);
         a.process.startBroker();
 
         b.environment.put("LEVERET_INITIAL_MEMBERS", b.address + ",z=nowhere.invalid");
@@ -258,10 +262,6 @@ class ClusteringTest extends WholeNodesTest {
         c.process.stopBroker();
         c.server.close();
         nodes.remove(c);
-        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("an old copy");
-        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("an old copy");
-
-        Files.delete(copy.resolve("metadata/outdated"));
         clone.process.startBroker();
         a.expectAll("orders");
     }
@@ -290,7 +290,7 @@ class ClusteringTest extends WholeNodesTest {
     void aNodeKeepsAwayFromDataAndClustersOfALaterRelease() throws Exception {
         Node a = new Node("a", Map.of());
         a.process.startBroker();
-        await().until(() -> a.process.features().contains("queue_backup"));
+        await().until(() -> a.process.member().features().contains("queue_backup"));
         assertThat(a.ask("GET", "/definitions", "").body()).doesNotContain("queue_backup");
         assertThat(a.ask("PUT", "/global-parameters/leveret-feature:x", "{'value':true}")
                         .statusCode())
@@ -342,9 +342,9 @@ class ClusteringTest extends WholeNodesTest {
         Path note = Files.createDirectories(folder.resolve("a/metadata")).resolve("begun");
         new AtomicFile(note).write("lost".getBytes(StandardCharsets.UTF_8));
 
-        assertThatThrownBy(() -> a.process.reset(false)).hasMessageContaining("keeps its data");
-        assertThatThrownBy(() -> a.process.rename(new NodeName("z"))).hasMessageContaining("keeps its data");
-        a.process.reset(true);
+        assertThatThrownBy(() -> a.process.member().reset(Reset.SAVING)).hasMessageContaining("keeps its data");
+        assertThatThrownBy(() -> a.process.member().rename(new NodeName("z"))).hasMessageContaining("keeps its data");
+        a.process.member().reset(Reset.FORCED);
         assertThat(note).doesNotExist();
     }
 

@@ -29,6 +29,7 @@ import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
+import io.leveret.node.cluster.metadata.StoredMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
@@ -53,6 +54,7 @@ import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
 import io.leveret.node.shovel.Shovels;
 import io.leveret.node.shovel.StaticShovels;
 import java.net.InetSocketAddress;
@@ -149,6 +151,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 new byte[16],
                 List.of(new VhostName("/")),
                 FirstUser.guest(PasswordHash.of("guest", new byte[4]), PasswordHash.SHA_256)));
+        replicas.sortOut(StoredMetadata.NONE, false, new SetAside(folder, clock));
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
         amqpPort = amqp.start();
         SerialExecutor loop = loops.next();

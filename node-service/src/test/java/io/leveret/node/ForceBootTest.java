@@ -11,6 +11,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.control.MemberControl.Reset;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,8 @@ class ForceBootTest extends WholeNodesTest {
         a.process.forceBoot();
         a.process.startBroker();
         expectNoResetOfTheSurvivor(a);
-        assertThatThrownBy(() -> c.process.reset(false)).hasMessageContainingAll("keeps its data", "force_boot");
+        assertThatThrownBy(() -> c.process.member().reset(Reset.SAVING))
+                .hasMessageContainingAll("keeps its data", "force_boot");
         atOnce(NodeProcess::startBroker, b, c);
         assertThat(List.of(b, c)).allMatch(each -> each.store().cluster().generation() == 2);
         expectMerged(a, 4 * MESSAGES);
@@ -142,7 +144,7 @@ class ForceBootTest extends WholeNodesTest {
     /** It is the only voter, but not the last member. */
     private void expectNoResetOfTheSurvivor(Node survivor) {
         survivor.process.stopBroker();
-        Future<?> reset = threads.submit(() -> survivor.process.reset(false));
+        Future<?> reset = threads.submit(() -> survivor.process.member().reset(Reset.SAVING));
         survivor.awaitStatus("leaving", "other nodes to have 1 of its queues in sync");
         await().during(Duration.ofSeconds(1)).until(() -> !reset.isDone());
         survivor.process.stopBroker();
@@ -167,7 +169,7 @@ class ForceBootTest extends WholeNodesTest {
     }
 
     private static List<String> report(Node node) {
-        return node.process.forceBootReport().lines().stream()
+        return node.process.member().forceBootReport().lines().stream()
                 .map(each -> each.queue().name() + " " + each.fate() + " " + each.cameBack() + " " + each.abandoned())
                 .toList();
     }

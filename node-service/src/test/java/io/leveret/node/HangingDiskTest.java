@@ -15,6 +15,8 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +80,7 @@ class HangingDiskTest {
             Broker broker = new Broker(
                     config,
                     new DataFolder(config.data(), null),
+                    new SetAside(config.data(), new SystemClock()),
                     (what, cause) -> fatal.add(what + ": " + cause),
                     "1",
                     null,

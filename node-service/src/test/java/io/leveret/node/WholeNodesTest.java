@@ -94,6 +94,23 @@ abstract class WholeNodesTest {
                     isReady -> {});
         }
 
+        /** Ends the process without a word to the others. */
+        void kill() {
+            server.close();
+            process.abandon();
+        }
+
+        /** A new process after {@link #kill}, whose broker has not started yet. */
+        Node revived() throws Exception {
+            process = newProcess();
+            listen();
+            return this;
+        }
+
+        Path data() {
+            return Path.of(environment.get("LEVERET_DATA"));
+        }
+
         RatisMetadataStore store() {
             return (RatisMetadataStore) process.scope().store();
         }
@@ -104,7 +121,7 @@ abstract class WholeNodesTest {
                 assertThat(store().cluster().nodes().keySet())
                         .map(NodeName::value)
                         .containsExactly(names);
-                assertThat(process.greeting().members())
+                assertThat(process.member().greeting().members())
                         .map(each -> each.name().value())
                         .containsExactly(names);
             });

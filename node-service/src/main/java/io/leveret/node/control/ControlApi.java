@@ -29,6 +29,7 @@ public final class ControlApi {
         new NodeResource(resources).addTo(routes);
         new DiagnosticsResource(resources).addTo(routes);
         new ForgetResource(resources).addTo(routes);
+        new SetAsideResource(resources).addTo(routes);
         new OverviewResource(resources).addTo(routes);
         new PastResource(resources).addTo(routes);
         new MemberResource(resources).addTo(routes);

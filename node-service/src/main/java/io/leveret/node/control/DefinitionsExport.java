@@ -27,10 +27,15 @@ import org.jspecify.annotations.Nullable;
  * All definitions, in the format of definition files. Exclusive queues are left out, and so are the default objects of
  * each vhost, and its queue of copies, which a cluster that stands by declares itself.
  */
-final class DefinitionsExport {
+public final class DefinitionsExport {
     private static final String OPERATOR_POLICY = "operator_policy";
 
     private DefinitionsExport() {}
+
+    /** All definitions, as import_definitions reads them. */
+    public static byte[] file(DefinitionsImage image, String version) {
+        return Json.bytes(all(image, version));
+    }
 
     static DefinitionsView all(DefinitionsImage image, String version) {
         Collection<VhostName> vhosts = image.vhosts().keySet();

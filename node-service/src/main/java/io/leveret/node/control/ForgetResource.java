@@ -101,10 +101,10 @@ final class ForgetResource {
     private static void refuseIfAny(NodeName node, List<OnlyCopy> copies) {
         if (!copies.isEmpty()) {
             throw ControlRefusal.badRequest(node
-                    + " is not forgotten, because it may have the only copy of messages of "
+                    + " is not forgotten, because confirmed messages could go missing from "
                     + copies.stream().limit(NAMED_MAX).map(OnlyCopy::queue).toList()
                     + (copies.size() > NAMED_MAX ? " and " + (copies.size() - NAMED_MAX) + " more" : "")
-                    + ". Start it and mirror these queues, or give the messages up with 'leveretctl forget_cluster_node --force "
+                    + ". --dry-run lists all such queues. Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node --force "
                     + node + "'");
         }
     }

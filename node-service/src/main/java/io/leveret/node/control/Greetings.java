@@ -6,6 +6,7 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServletResponse;
@@ -82,8 +83,8 @@ public final class Greetings {
     }
 
     /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
-    public CompletableFuture<Optional<Standing>> standing(String control, NodeName self, String clusterId) {
-        String path = PeerControl.path("node", "process", "standing", self.value()) + "?cluster=" + clusterId;
+    public CompletableFuture<Optional<Standing>> standing(String control, MemberAddress self, String clusterId) {
+        String path = question("standing", self, clusterId);
         return CompletableFuture.completedFuture(control)
                 .thenCompose(address -> peers.ask(address, "GET", path, new byte[0]))
                 .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
@@ -91,6 +92,23 @@ public final class Greetings {
                         .filter(each -> each.status() == HttpServletResponse.SC_OK)
                         .map(each -> Json.convert(Json.parse(each.body()), Standing.class)))
                 .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Asks a node in any state what it knows of this one. Empty if it does not answer within some seconds. */
+    public CompletableFuture<Optional<PeerOpinion>> opinion(String control, MemberAddress self, String clusterId) {
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> peers.ask(address, "GET", question("opinion", self, clusterId), new byte[0]))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenApply(answer -> Optional.of(
+                        answer.status() == HttpServletResponse.SC_OK
+                                ? Json.convert(Json.parse(answer.body()), PeerOpinion.class)
+                                : PeerOpinion.none(clusterId)))
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    private static String question(String about, MemberAddress self, String clusterId) {
+        return PeerControl.path("node", "process", about, self.name().value()) + "?cluster=" + clusterId + "&control="
+                + PeerControl.encoded(self.control());
     }
 
     private static Greeting read(String control, PeerControl.PeerAnswer answer) {

@@ -6,6 +6,9 @@ import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.progress.PeerOpinion;
+import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideQueue;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +28,29 @@ public interface MemberControl {
     /** The feature flags that a node must know to join this one. */
     List<String> features();
 
+    /** What a reset does about the cluster, and about the messages that no other node has. */
+    enum Reset {
+        /** Leaves the cluster, and sets the messages aside. */
+        SAVING,
+        /** Leaves the cluster, and deletes them. */
+        DISCARDING,
+        /** Deletes all messages without a word to the cluster. */
+        FORCED
+    }
+
     /**
-     * Takes this node out of its cluster, and deletes its data.
+     * The outcome of a reset.
      *
-     * @param isForced true: without a word to the cluster, and whatever is lost by that
-     * @return the queues that the remaining cluster has lost, because they were not mirrored
+     * @param deleted the queues that the remaining cluster has lost, because they were not mirrored
+     */
+    record Left(List<QueueName> deleted, List<SetAsideQueue> setAside) {}
+
+    /**
+     * Takes this node out of its cluster, and empties it.
+     *
      * @throws IllegalStateException when the broker is not stopped, or the node cannot leave; it keeps its data then
      */
-    List<QueueName> reset(boolean isForced);
+    Left reset(Reset how);
 
     /**
      * Resets this node, so that its next start joins the cluster of another one.
@@ -41,7 +59,10 @@ public interface MemberControl {
      * @return as {@link #reset}; empty when this node is a member already, and nothing has changed
      * @throws IllegalStateException as {@link #reset}, or when the other node does not answer
      */
-    Optional<List<QueueName>> join(String control);
+    Optional<Left> join(String control, Reset how);
+
+    /** The messages that this node has set aside. */
+    SetAside setAside();
 
     /**
      * Takes the members and their addresses from another node, for the next start.
@@ -68,12 +89,21 @@ public interface MemberControl {
     void rename(NodeName to);
 
     /**
+     * A node that counts this one as a member has asked for {@link #standing} or {@link #opinionOf}.
+     *
+     * @param control its address, as host:port; null if it does not say
+     */
+    void calledBy(NodeName node, String clusterId, @Nullable String control);
+
+    /**
      * What this node's cluster knows of another node.
      *
-     * @param clusterId of the asking node, which counts this one as a member; null if it does not say
      * @throws IllegalStateException when this node does not serve with a majority
      */
-    Standing standing(NodeName asking, @Nullable String clusterId);
+    Standing standing(NodeName asking);
+
+    /** What this process knows of another node, in any state. */
+    PeerOpinion opinionOf(NodeName asking);
 
     /** The report of this node's last forced start, or of its last return after one. */
     ForceBootReport forceBootReport();

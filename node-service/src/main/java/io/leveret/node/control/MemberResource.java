@@ -25,12 +25,17 @@ final class MemberResource {
     }
 
     void addTo(Routes routes) {
-        routes.add("GET", KNOWN, request -> Answer.of(resources.node().member().known()))
-                .add("GET", "members", request -> Answer.of(members()));
+        routes.add("GET", KNOWN, request -> Answer.of(known())).add("GET", "members", request -> Answer.of(members()));
+    }
+
+    private KnownMembers known() {
+        KnownMembers known = resources.node().member().known();
+        return new KnownMembers(
+                known.cluster(), known.self().with(SetAsideResource.summary(resources)), known.others());
     }
 
     private List<MemberView> members() {
-        KnownMembers own = resources.node().member().known();
+        KnownMembers own = known();
         List<CompletableFuture<KnownMembers>> asked =
                 own.others().stream().map(each -> ask(each, own)).toList();
         Map<String, MemberView> members = new TreeMap<>(Map.of(own.self().name(), own.self()));
@@ -80,7 +85,8 @@ final class MemberResource {
         }
         // A process without a broker knows less of its past than the cluster does.
         return self.boot() == null && member.boot() != null
-                ? only(member.found(String.valueOf(self.state()), self.version(), self.waitsFor()))
+                ? only(member.found(String.valueOf(self.state()), self.version(), self.waitsFor())
+                        .with(self.setAside()))
                 : told;
     }
 

@@ -9,6 +9,7 @@ import io.leveret.node.control.ClusterView.Selection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
@@ -27,10 +28,11 @@ final class NodeResource {
                 .add("POST", "node/process/stop_app", this::stop)
                 .add("POST", "node/process/force_boot", this::forceBoot)
                 .add("GET", "node/process/force_boot", request -> answered(this::forceBootReport))
-                .add("GET", "node/process/standing/{}", this::standing)
+                .add("GET", "node/process/standing/{}", request -> asked(request, MemberControl::standing))
+                .addForOperator("GET", "node/process/opinion/{}", request -> asked(request, MemberControl::opinionOf))
                 .add("GET", Greetings.PATH, this::greet)
-                .add("POST", "node/process/reset", request -> reset(false))
-                .add("POST", "node/process/force_reset", request -> reset(true))
+                .add("POST", "node/process/reset", request -> reset(resetKind(request)))
+                .add("POST", "node/process/force_reset", request -> reset(MemberControl.Reset.FORCED))
                 .add("POST", "node/process/join_cluster", this::join)
                 .add("POST", "node/process/rename", this::rename)
                 .addForOperator("POST", "node/process/update_cluster_nodes", this::updateMembers)
@@ -85,11 +87,17 @@ final class NodeResource {
         return Await.result(resources.greetings().ask(address.control()));
     }
 
-    private Answer standing(ControlRequest request) {
-        return answered(() -> Answer.of(resources
-                .node()
-                .member()
-                .standing(new NodeName(request.part(0)), request.query().get("cluster"))));
+    /** A question of another node about itself. */
+    private Answer asked(ControlRequest request, BiFunction<MemberControl, NodeName, Object> question) {
+        MemberControl member = resources.node().member();
+        NodeName asking = new NodeName(request.part(0));
+        String cluster = request.query().get("cluster");
+        return answered(() -> {
+            if (cluster != null && request.user() == null) {
+                member.calledBy(asking, cluster, request.query().get("control"));
+            }
+            return Answer.of(question.apply(member, asking));
+        });
     }
 
     private Answer forceBootReport() {
@@ -112,8 +120,12 @@ final class NodeResource {
                 .toList());
     }
 
-    private Answer reset(boolean isForced) {
-        return answered(() -> deleted(resources.node().member().reset(isForced)));
+    private static MemberControl.Reset resetKind(ControlRequest request) {
+        return request.flag("discard") ? MemberControl.Reset.DISCARDING : MemberControl.Reset.SAVING;
+    }
+
+    private Answer reset(MemberControl.Reset how) {
+        return answered(() -> left(resources.node().member().reset(how)));
     }
 
     private Answer join(ControlRequest request) {
@@ -121,8 +133,8 @@ final class NodeResource {
         return answered(() -> resources
                 .node()
                 .member()
-                .join(control)
-                .map(NodeResource::deleted)
+                .join(control, resetKind(request))
+                .map(NodeResource::left)
                 .orElse(Answer.of(Map.of("already_member", true))));
     }
 
@@ -140,12 +152,14 @@ final class NodeResource {
         return acted(() -> resources.node().member().rename(name));
     }
 
-    private static Answer deleted(List<QueueName> queues) {
+    private static Answer left(MemberControl.Left left) {
         return Answer.of(Map.of(
                 "deleted_queues",
-                queues.stream()
+                left.deleted().stream()
                         .map(each -> Map.of("vhost", each.vhost().value(), "name", each.value()))
-                        .toList()));
+                        .toList(),
+                "set_aside",
+                left.setAside().stream().map(SetAsideResource::view).toList()));
     }
 
     private static Answer acted(Runnable act) {

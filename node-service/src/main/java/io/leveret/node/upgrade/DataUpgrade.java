@@ -108,7 +108,7 @@ public final class DataUpgrade {
 
     /** The roster comes from the settings, so a wrong name must not get into it. */
     private void checkName(MetadataSettings own, ClusterImage image) throws IOException {
-        UUID store = NodeIdentity.storeIdIn(data).orElse(null);
+        UUID store = NodeIdentity.last(data).map(NodeIdentity::storeId).orElse(null);
         for (ClusterNode each : image.nodes().values()) {
             if (each.storeId().equals(store) && !each.name().equals(own.node())) {
                 throw new IOException("it belongs to " + each.name() + ", not to " + own.node()

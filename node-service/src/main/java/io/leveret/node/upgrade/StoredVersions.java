@@ -49,7 +49,7 @@ public final class StoredVersions {
         new FeatureFile(data).check();
         Path metadata = MetadataFolder.in(data);
         Path journal = data.resolve(FolderSwap.JOURNAL);
-        despiteDamage(() -> NodeIdentity.storeIdIn(data));
+        despiteDamage(() -> NodeIdentity.last(data));
         despiteDamage(() -> new RosterFile(data).read());
         despiteDamage(() -> ForceBootReport.read(metadata));
         DeliveredAtStop.checkVersion(data);

@@ -23,10 +23,16 @@ public record MemberView(
         @Nullable Long boot,
         @Nullable String state,
         @JsonProperty("drained") boolean isDrained,
-        @JsonProperty("waits_for") List<String> waitsFor) {
+        @JsonProperty("waits_for") List<String> waitsFor,
+        @JsonProperty("set_aside") @Nullable SetAsideSummary setAside) {
 
     /** This with what was found out by asking the node. */
     public MemberView found(String inState, @Nullable String withVersion, List<String> waiting) {
-        return new MemberView(name, control, role, raft, withVersion, boot, inState, isDrained, waiting);
+        return new MemberView(name, control, role, raft, withVersion, boot, inState, isDrained, waiting, setAside);
+    }
+
+    /** This with the messages that the node has set aside. */
+    public MemberView with(@Nullable SetAsideSummary summary) {
+        return new MemberView(name, control, role, raft, version, boot, state, isDrained, waitsFor, summary);
     }
 }

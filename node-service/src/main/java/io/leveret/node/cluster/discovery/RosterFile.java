@@ -23,8 +23,12 @@ public final class RosterFile {
 
     /** @param data the data folder */
     public RosterFile(Path data) {
-        folder = MetadataFolder.in(data);
-        path = folder.resolve("roster");
+        this(MetadataFolder.in(data), "roster");
+    }
+
+    RosterFile(Path folder, String name) {
+        this.folder = folder;
+        this.path = folder.resolve(name);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
@@ -39,6 +40,14 @@ public sealed interface ClusterCommand {
      */
     record NodeUp(NodeName node, long boot, UUID storeId, boolean isWitness, Set<Long> damaged)
             implements ClusterCommand {}
+
+    /**
+     * A {@link NodeUp} of a node that brings replicas which the metadata does not have any more. They become abandoned
+     * replicas, so their leaders merge them. Needs {@link Feature#DISK_RECOVERY}.
+     *
+     * @param replicas their generations, by incarnation
+     */
+    record NodeBack(NodeUp up, Map<Long, Long> replicas) implements ClusterCommand {}
 
     /** A node has failed. */
     record NodeDown(NodeName node, long boot) implements ClusterCommand {}

@@ -12,32 +12,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Brings a node back that a forced start has left behind. The node gives up its metadata, and keeps its journal and its
- * store id. So the cluster finds its replicas again, and merges them as after any lossy promotion.
+ * Brings a node back whose metadata the cluster has outgrown: a forced start has left it behind, its disk was set back, or
+ * another data folder has served in its place. The node gives up its Raft log, so that it does not vote with it, and keeps its
+ * journal and its store id. {@link Retention} then merges its replicas.
  *
  * <pre>
- * checked -> report written -> log set aside -> joins as a node without metadata -> caught up: former log deleted -> NodeUp
+ * noted as returning -> log moved away -> joins as a learner -> replicas sorted out -> former log deleted -> up: note deleted
  * </pre>
  *
- * <p>All checks come before the node votes, because a voter that gives up would stop the survivor. A start goes on after
- * any step. One thread.
+ * <p>A start goes on after any step. One thread.
  */
 public final class Comeback {
-    private static final Logger LOG = LoggerFactory.getLogger(Comeback.class);
+
     private static final String ASIDE = "left-behind";
     private static final String ENTERED = "entered";
-    private static final String CONSENT = "abandon-unknown-queues";
-    private static final int NAMED_MAX = 5;
+    /** Release 0.3.0 does not start while this file exists. */
+    private static final String RETURNING = "outdated";
 
     private final MetadataSettings settings;
     private final Path folder;
@@ -59,83 +52,58 @@ public final class Comeback {
         return GenerationFile.read(folder);
     }
 
+    /** Whether the replicas of this node may differ from what the metadata of its cluster says of them. */
+    public boolean isReturning() throws IOException {
+        return FileTree.exists(folder.resolve(RETURNING)) || FileTree.exists(formerLog);
+    }
+
+    /** See {@link #isReturning}. */
+    void noteReturn() throws IOException {
+        new AtomicFile(folder.resolve(RETURNING)).write(new byte[0]);
+    }
+
+    /** Whether this node has become a member and a voter with its log. One that still joins need not be known to anybody. */
+    public boolean hasJoined() throws IOException {
+        return Boolean.TRUE.equals(GroupFormation.begun(settings, generation()));
+    }
+
+    /** Whether this node has served after another forced start than the cluster's, so that both may have used the same ids. */
+    public boolean hasOtherHistory(Standing cluster) throws IOException {
+        return cluster.storeId() != null && cluster.boot() < entered().boot();
+    }
+
     /**
-     * Makes the next start join the cluster. The store is closed.
+     * Makes the next start return to the survivor of a forced start, and begins its report. The store is closed.
      *
      * @param held the number of messages in each stream of the journal
-     * @throws IOException when a merge would not be safe; nothing has changed then
      */
-    public void prepare(Standing cluster, UUID storeId, Map<Long, Long> held) throws IOException {
+    public void prepare(Standing cluster, Map<Long, Long> held) throws IOException {
+        new ForceBootReport(Copy.on(settings.node(), StoredLog.image(log())).stream()
+                        .map(each -> new Line(each, Fate.MERGING, held.getOrDefault(each.replica(), 0L), 0))
+                        .toList())
+                .write(folder);
+        prepare();
+        GenerationFile.write(folder, cluster.generation());
+    }
+
+    /** Makes the next start join the cluster as a learner. The store is closed. */
+    public void prepare() throws IOException {
         Path group = GroupFormation.groupFolder(settings, generation());
-        boolean isRepeated = FileTree.exists(formerLog);
-        ClusterImage own = StoredLog.image(log());
-        if (own.node(settings.node()) != null && !storeId.equals(cluster.storeId())) {
-            throw refusal(cluster, "that cluster has forgotten or replaced this node, or never knew it");
-        }
-        if (cluster.storeId() != null && cluster.boot() < entered().boot()) {
-            throw refusal(
-                    cluster,
-                    "this node has served after another forced start, so both sides may have used the same ids");
-        }
-        judge(cluster, Copy.on(settings.node(), own), held).write(folder);
+        noteReturn();
         GroupFormation.joining(folder);
-        if (isRepeated) {
+        if (FileTree.exists(formerLog)) {
             discard(group);
         } else {
             move(group, formerLog);
         }
-        GenerationFile.write(folder, cluster.generation());
-        LOG.warn(
-                "{} went on without this node after a force_boot. This node takes its metadata, and brings its own messages",
-                cluster.node());
     }
 
-    /** What becomes of the replicas of this node. */
-    ForceBootReport judge(Standing cluster, List<Copy> own, Map<Long, Long> held) throws IOException {
-        Map<Long, Copy> placed = cluster.copies().stream().collect(Collectors.toMap(Copy::replica, each -> each));
-        Set<Copy> former = Set.copyOf(cluster.formerCopies());
-        List<Line> lines = new ArrayList<>();
-        List<Copy> unknown = new ArrayList<>();
-        for (Copy each : own) {
-            Copy there = placed.get(each.replica());
-            long messages = held.getOrDefault(each.replica(), 0L);
-            if (there != null && !there.equals(each)) {
-                throw refusal(cluster, "queue " + each + " here and queue " + there + " there have the same id");
-            }
-            if (there == null && messages > 0 && !former.contains(each)) {
-                unknown.add(each);
-            }
-            lines.add(new Line(each, there == null ? Fate.ABANDONED : Fate.MERGING, messages, 0));
-        }
-        if (!unknown.isEmpty() && !FileTree.exists(folder.resolve(CONSENT))) {
-            throw refusal(
-                    cluster,
-                    "that cluster does not know this node's copies of "
-                            + unknown.stream().limit(NAMED_MAX).toList()
-                            + (unknown.size() > NAMED_MAX ? " and " + (unknown.size() - NAMED_MAX) + " more" : "")
-                            + ", which have messages. To give these up and merge the rest, create the file "
-                            + folder.resolve(CONSENT));
-        }
-        return new ForceBootReport(List.copyOf(lines));
-    }
-
-    private static IOException refusal(Standing cluster, String why) {
-        return new IOException("this node cannot return to " + cluster.node()
-                + " after a force_boot, and keeps its data: " + why + ". See docs/force-boot.md");
-    }
-
-    /**
-     * The node has the metadata of its cluster. Called at each start, before the journal changes.
-     *
-     * @return whether that ends a return
-     */
-    public boolean caughtUp() throws IOException {
-        boolean isReturn = FileTree.exists(formerLog);
-        if (isReturn) {
+    /** The node has the metadata of its cluster. Called at each start, before a replica changes. */
+    public void caughtUp() throws IOException {
+        if (FileTree.exists(formerLog)) {
+            noteReturn();
             discard(formerLog);
-            Files.deleteIfExists(folder.resolve(CONSENT));
         }
-        return isReturn;
     }
 
     /** Takes the former log back, if the node has not caught up. A part of the new log would not name all its queues. */
@@ -157,6 +125,9 @@ public final class Comeback {
 
     /** The cluster has recorded this boot. Called at each start, before the node serves clients. */
     public void recorded(long boot) throws IOException {
+        if (Files.deleteIfExists(folder.resolve(RETURNING))) {
+            AtomicFile.fsyncFolder(folder);
+        }
         if (entered().generation() != generation()) {
             RecordWriter out = new RecordWriter();
             out.putVar(generation());

@@ -40,8 +40,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The bytes of log entries: a version, the proposal's id, a tag, the fields of the command, CRC-32C. A tag is never
@@ -186,22 +188,21 @@ final class CommandCodec {
                 Form.class,
                 (out, c) -> list(out, c.changes(), ChangeCodec::write),
                 in -> new Form(list(in, ChangeCodec::read)));
+        form(4, NodeUp.class, CommandCodec::writeUp, CommandCodec::up);
         form(
-                4,
-                NodeUp.class,
+                15,
+                ClusterCommand.NodeBack.class,
                 (out, c) -> {
-                    out.putText(c.node().value());
-                    out.putVar(c.boot());
-                    ImageBytes.writeUuid(out, c.storeId());
-                    out.putFlag(c.isWitness());
-                    list(out, c.damaged().stream().sorted().toList(), RecordWriter::putVar);
+                    writeUp(out, c.up());
+                    list(
+                            out,
+                            List.copyOf(new TreeMap<>(c.replicas()).entrySet()),
+                            (to, each) -> numbers(to, each.getKey(), each.getValue()));
                 },
-                in -> new NodeUp(
-                        node(in),
-                        in.getVar(),
-                        ImageBytes.uuid(in),
-                        in.getFlag(),
-                        new LinkedHashSet<>(list(in, RecordReader::getVar))));
+                in -> new ClusterCommand.NodeBack(
+                        up(in),
+                        list(in, from -> Map.entry(from.getVar(), from.getVar())).stream()
+                                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         form(
                 5,
                 NodeDown.class,
@@ -341,6 +342,23 @@ final class CommandCodec {
                         list(out, c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.generation())),
                 in -> new Rebuild(
                         list(in, from -> new Rebuild.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+    }
+
+    private static void writeUp(RecordWriter out, NodeUp command) {
+        out.putText(command.node().value());
+        out.putVar(command.boot());
+        ImageBytes.writeUuid(out, command.storeId());
+        out.putFlag(command.isWitness());
+        list(out, command.damaged().stream().sorted().toList(), RecordWriter::putVar);
+    }
+
+    private static NodeUp up(RecordReader in) {
+        return new NodeUp(
+                node(in),
+                in.getVar(),
+                ImageBytes.uuid(in),
+                in.getFlag(),
+                new LinkedHashSet<>(list(in, RecordReader::getVar)));
     }
 
     private static Declare declare(RecordReader in) {

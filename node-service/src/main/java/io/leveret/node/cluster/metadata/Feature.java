@@ -14,7 +14,10 @@ public enum Feature {
     QUEUE_BACKUP("Back up the messages of queues"),
 
     /** An older node cannot apply {@link ClusterCommand.RenameNode}. */
-    NODE_RENAMING("Give a node another name");
+    NODE_RENAMING("Give a node another name"),
+
+    /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not tell its peers how far it has come. */
+    DISK_RECOVERY("Recognise a data folder that was away or set back, and merge its messages");
 
     private final String description;
 

@@ -153,11 +153,26 @@ public final class ForceBoot {
         return groupFolder.resolve("current").resolve(CONFIGURATION);
     }
 
-    /** Makes this node the only voter of a closed group. */
-    static void voteAlone(MetadataSettings settings, Path group) throws IOException {
-        AtomicFile file = new AtomicFile(configuration(group));
+    /** The number of voters in a closed store, or the lower number during a change. It is 1 before a forced start, and 0 without a log. */
+    public static int voters(MetadataSettings settings) throws IOException {
+        if (ordered(settings.folder()).isPresent()) {
+            return 1;
+        }
+        Path group = GroupFormation.groupFolder(settings, GenerationFile.read(settings.folder()));
+        if (!FileTree.exists(configuration(group))) {
+            return 0;
+        }
+        RaftConfigurationProto voters = lastVoters(group).getConfigurationEntry();
+        return voters.getOldPeersCount() == 0
+                ? voters.getPeersCount()
+                : Math.min(voters.getPeersCount(), voters.getOldPeersCount());
+    }
+
+    private static LogEntryProto lastVoters(Path group) throws IOException {
         LogEntryProto[] last = {
-            LogEntryProto.parseFrom(file.read().orElseThrow(() -> new IOException("no " + CONFIGURATION)))
+            LogEntryProto.parseFrom(new AtomicFile(configuration(group))
+                    .read()
+                    .orElseThrow(() -> new IOException("no " + CONFIGURATION)))
         };
         // A change of the voters counts as soon as it is in the log. The file has only those that were applied.
         StoredLog.forEach(group, each -> {
@@ -165,7 +180,13 @@ public final class ForceBoot {
                 last[0] = each;
             }
         });
-        LogEntryProto entry = last[0];
+        return last[0];
+    }
+
+    /** Makes this node the only voter of a closed group. */
+    static void voteAlone(MetadataSettings settings, Path group) throws IOException {
+        AtomicFile file = new AtomicFile(configuration(group));
+        LogEntryProto entry = lastVoters(group);
         RaftConfigurationProto voters = entry.getConfigurationEntry();
         RaftPeerProto peer = RaftLink.peer(settings.self()).getRaftPeerProto();
         if (voters.getOldPeersCount() == 0

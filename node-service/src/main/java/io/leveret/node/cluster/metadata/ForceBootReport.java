@@ -27,7 +27,7 @@ public record ForceBootReport(List<Line> lines) {
         MERGING("waits to be merged"),
         MERGED("is merged"),
         RESTORED("is back, and this node leads it"),
-        ABANDONED("has no place for this node's copy any more");
+        ABANDONED("has no place for this node's copy any more, so its messages are set aside");
 
         private final String words;
 
@@ -48,7 +48,7 @@ public record ForceBootReport(List<Line> lines) {
             return cameBack;
         }
 
-        /** The messages that this node has deleted. */
+        /** The messages that this node has set aside. */
         public long abandoned() {
             return fate == Fate.ABANDONED ? held : 0;
         }
@@ -56,7 +56,7 @@ public record ForceBootReport(List<Line> lines) {
         @Override
         public String toString() {
             return "queue " + queue + " " + fate.words + ". Of " + held + " messages on this node, " + cameBack
-                    + " came back and may come twice, " + abandoned() + " are abandoned";
+                    + " came back and may come twice, " + abandoned() + " are set aside";
         }
     }
 

@@ -54,7 +54,8 @@ final class GroupFormation {
     private final MetadataSettings settings;
     private final AtomicFile file;
     private final RaftLink raft;
-    private int generation;
+    private final boolean hadLog;
+    private volatile int generation;
     private boolean isBegun;
     private boolean isComplete;
     private boolean isRecorded;
@@ -69,6 +70,7 @@ final class GroupFormation {
         this.raft = raft;
         this.generation = generation;
         this.isBegun = begun != null;
+        this.hadLog = isBegun;
         this.isComplete = Boolean.TRUE.equals(begun);
         this.isRecorded = isComplete;
         raft.candidacy().learner(isBegun && !isComplete);
@@ -117,6 +119,11 @@ final class GroupFormation {
     /** The generation of this node's data. It is that of the cluster after {@link #step} has returned true. */
     int generation() {
         return generation;
+    }
+
+    /** Whether this node had a log when its store was opened. */
+    boolean hadLog() {
+        return hadLog;
     }
 
     /** Returns true when this node is a voter, or becomes one without further steps. */

@@ -52,6 +52,13 @@ public final class NodeIdentity {
         return new NodeIdentity(file, storeId, 0).raisedAbove(Math.max(0, seconds));
     }
 
+    /** The identity with which a data directory was used last; empty for a new one. */
+    public static Optional<NodeIdentity> last(Path folder) throws IOException {
+        AtomicFile file = new AtomicFile(folder.resolve(FILE));
+        Optional<byte[]> bytes = file.read();
+        return bytes.isEmpty() ? Optional.empty() : Optional.of(read(file, bytes.get()));
+    }
+
     /**
      * Gives a data directory a new id, so that a cluster takes it for an empty disk. The boots count on.
      *
@@ -61,13 +68,6 @@ public final class NodeIdentity {
         NodeIdentity former = raise(folder, randomness, clock);
         new NodeIdentity(former.file, new UUID(randomness.nextLong(), randomness.nextLong()), 0)
                 .raisedAbove(former.boot);
-    }
-
-    /** The id of a data directory; empty for a new one. It changes nothing. */
-    public static Optional<UUID> storeIdIn(Path folder) throws IOException {
-        AtomicFile file = new AtomicFile(folder.resolve(FILE));
-        Optional<byte[]> bytes = file.read();
-        return bytes.isEmpty() ? Optional.empty() : Optional.of(read(file, bytes.get()).storeId);
     }
 
     private static NodeIdentity read(AtomicFile file, byte[] bytes) throws IOException {
@@ -98,7 +98,7 @@ public final class NodeIdentity {
      * An identity with a boot above the recorded one, for the next start, or for this one while no other node knows its
      * boot. Durable when this returns.
      */
-    NodeIdentity raisedAbove(long recorded) throws IOException {
+    public NodeIdentity raisedAbove(long recorded) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
         ImageBytes.writeUuid(out, storeId);

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class NodeRules {
     private NodeRules() {}
 
-    static Outcome up(ClusterEdit edit, NodeUp command) {
+    /** @param brought see {@link ClusterCommand.NodeBack#replicas} */
+    static Outcome up(ClusterEdit edit, NodeUp command, Map<Long, Long> brought) {
         ClusterNode known = edit.nodes.get(command.node());
         boolean isNewBoot = known == null || command.boot() > known.boot();
         boolean isReturn = known != null && command.boot() == known.boot() && !known.isLive();
@@ -50,9 +51,12 @@ final class NodeRules {
         boolean isNewStore = known != null && !known.storeId().equals(command.storeId());
         List<QueueName> lost = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
-            if (placement.replica(command.node()) != null) {
+            Long generation = isNewBoot ? brought.get(placement.incarnation()) : null;
+            if (generation != null || placement.replica(command.node()) != null) {
                 PlacementEdit queue = new PlacementEdit(edit, placement);
-                if (isNewStore || (edit.isFormatOne && command.damaged().contains(placement.incarnation()))) {
+                if (generation != null) {
+                    queue.bringBack(command.node(), generation);
+                } else if (isNewStore || (edit.isFormatOne && command.damaged().contains(placement.incarnation()))) {
                     queue.wipe(command.node());
                 } else if (command.damaged().contains(placement.incarnation())) {
                     queue.damaged(command.node());
@@ -113,12 +117,14 @@ final class NodeRules {
         if (known.isLive()) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + node + " is running");
         }
+        // Nodes of 0.3.0 force a leader in any case, and all nodes must apply a command alike.
+        boolean mayWait = new FeatureFlags(edit.image()).isEnabled(Feature.DISK_RECOVERY);
         List<QueueName> lost = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
                 PlacementEdit queue = new PlacementEdit(edit, placement);
                 queue.remove(node);
-                if (placement.leader() == null && !queue.isLost()) {
+                if (placement.leader() == null && !queue.isLost() && !(mayWait && queue.hasWholeReplica())) {
                     queue.findLeaderByForce();
                 }
                 finish(queue, placement, lost);

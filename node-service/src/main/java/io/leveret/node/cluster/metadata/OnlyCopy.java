@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A queue of which one node has messages that no other node has. They are lost when that node is forgotten. */
 public record OnlyCopy(QueueName queue, Kind kind) {
@@ -14,12 +16,19 @@ public record OnlyCopy(QueueName queue, Kind kind) {
         /** Nothing, although a policy asks for mirrors. */
         NO_MIRROR,
         /** A replica that may lack messages. */
-        NOT_IN_SYNC
+        NOT_IN_SYNC,
+        /** The only whole replica is on another node that is down, and one that may lack messages would lead. */
+        STALE_PROMOTION
     }
 
     /** Those of a node that is down, by name. */
     public static List<OnlyCopy> of(ClusterImage image, NodeName node) {
         ClusterEdit view = new ClusterEdit(image, image.index());
+        Set<QueueName> forced =
+                image.apply(image.index() + 1, new ClusterCommand.ForgetNode(node)).delta().promotions().stream()
+                        .filter(each -> each.kind() == Promotion.Kind.FORCED)
+                        .map(Promotion::queue)
+                        .collect(Collectors.toSet());
         List<OnlyCopy> found = new ArrayList<>();
         for (QueuePlacement each : image.placements().values()) {
             Replica own = each.replica(node);
@@ -32,6 +41,8 @@ public record OnlyCopy(QueueName queue, Kind kind) {
             } else if (own.isAbandoned()
                     || each.replicas().stream().noneMatch(other -> !other.equals(own) && other.isHolder())) {
                 found.add(new OnlyCopy(each.queue(), Kind.NOT_IN_SYNC));
+            } else if (forced.contains(each.queue())) {
+                found.add(new OnlyCopy(each.queue(), Kind.STALE_PROMOTION));
             }
         }
         return found;

@@ -129,6 +129,17 @@ final class PlacementEdit {
         change(node, each -> new Replica(node, cluster.newReplica(), 0, false, false, false));
     }
 
+    /** An earlier replica of the node takes the place of its present one, if it has one. The leader merges it. */
+    void bringBack(NodeName node, long generation) {
+        replicas.removeIf(each -> each.node().equals(node));
+        replicas.add(new Replica(node, generation, 0, false, false, true));
+    }
+
+    /** Whether some replica, live or not, has all that was committed. */
+    boolean hasWholeReplica() {
+        return replicas.stream().anyMatch(each -> each.isInSync() || (isDurable && each.isHolder()));
+    }
+
     /**
      * The node's copy of the queue has lost records. It keeps the rest, and only counts as complete while nobody has more:
      * then it is the best that there is, and the others bring what it lacks.

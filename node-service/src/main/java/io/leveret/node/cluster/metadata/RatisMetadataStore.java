@@ -95,7 +95,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.faults = faults;
         this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
         FileTree.createFolders(settings.folder());
-        BootCheck.beforeStart(settings);
+
         ForceBoot.finish(settings);
         int generation = GenerationFile.read(settings.folder());
         MetadataFolder.checkOwner(settings, generation);
@@ -239,7 +239,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             return;
         }
         try {
-            BootCheck.whenCaughtUp(settings, identity, image);
+            BootCheck.whenCaughtUp(settings, identity, image, formation.hadLog());
             raiseGeneration();
         } catch (IOException e) {
             started.completeExceptionally(e);
@@ -311,7 +311,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             if (!isClosing) {
                 removal.excluded(
                         "Ratis ended this node's membership in the metadata group. If the cluster has forgotten this"
-                                + " node, delete its data folder to start it as a new one");
+                                + " node, start it again and use join_cluster or reset, which keep its messages");
             }
         }
     }
@@ -464,6 +464,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** The connection to Raft. */
     RaftLink raft() {
         return raft;
+    }
+
+    GroupFormation formation() {
+        return formation;
     }
 
     /** The current voters. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
@@ -25,19 +26,26 @@ final class StoredLog {
 
     /** The metadata after the last entry. */
     static ClusterImage image(Path group) throws IOException {
+        return replay(group, (delta, image) -> {});
+    }
+
+    /** As {@link #image}. @param listener gets the snapshot as a reload, and then each command */
+    static ClusterImage replay(Path group, MetadataListener listener) throws IOException {
         Path snapshot = snapshot(group);
         long covered = snapshot == null ? -1 : index(snapshot);
         try {
             ClusterImage[] image = {
                 snapshot == null ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(snapshot))
             };
+            listener.changed(ClusterDelta.RELOAD, image[0]);
             forEach(group, entry -> {
                 byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
                 if (entry.getIndex() > covered && commands.length > 0) {
                     for (CommandCodec.Proposal each : CommandCodec.ungroup(commands)) {
                         long index = Math.max(entry.getIndex(), image[0].index() + 1);
-                        image[0] =
-                                image[0].apply(index, each.op(), each.command()).image();
+                        ClusterImage.Applied applied = image[0].apply(index, each.op(), each.command());
+                        image[0] = applied.image();
+                        listener.changed(applied.delta(), image[0]);
                     }
                 }
             });
@@ -83,6 +91,18 @@ final class StoredLog {
                 visitor.accept(commands);
             }
         });
+    }
+
+    /** The oldest snapshot that is kept, or the empty image. */
+    static ClusterImage oldest(Path group) throws IOException {
+        Optional<Path> file = list(group.resolve("sm")).stream()
+                .filter(each -> index(each) >= 0)
+                .min(Comparator.comparingLong(StoredLog::index));
+        try {
+            return file.isEmpty() ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(file.get()));
+        } catch (CodecException e) {
+            return ClusterImage.EMPTY;
+        }
     }
 
     /** The newest snapshot, or null. */

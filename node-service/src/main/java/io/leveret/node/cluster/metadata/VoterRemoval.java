@@ -24,7 +24,7 @@ public final class VoterRemoval {
     private static final int UNRECORDED_SILENCE = 5;
 
     static final String FORGOTTEN =
-            "the cluster has forgotten this node. Delete its data folder to start it as a new node";
+            "the cluster has forgotten this node. It keeps its data: start it again, and use join_cluster or reset, which set its messages aside";
 
     private record Waiter(NodeName node, CompletableFuture<@Nullable Void> answer) {}
 

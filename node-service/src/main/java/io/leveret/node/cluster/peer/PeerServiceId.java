@@ -26,7 +26,9 @@ public enum PeerServiceId {
     /** Waits until a node has applied all metadata that was agreed before. */
     METADATA_APPLIED(11),
     /** Asks a leader to let a mirror begin again that a fault has broken. */
-    BROKEN_MIRRORS(12);
+    BROKEN_MIRRORS(12),
+    /** Asks how far a node's data folder has come, and whether its metadata is the same. */
+    PROGRESS(13);
 
     private final int number;
 

@@ -8,6 +8,7 @@ import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.metadata.Retention;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import java.util.HashMap;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens, configures and closes the replicas that the metadata assigns to this node, and tells each replica its
- * placement. Owned by one executor, which applies the metadata in the order of its log.
+ * placement. To close a replica deletes it, so it gets only images for which {@link Retention#mayDeleteUnassigned} holds.
+ * Owned by one executor, which applies the metadata in the order of its log.
  */
 final class AssignedReplicas {
     private final NodeName self;
@@ -39,13 +41,13 @@ final class AssignedReplicas {
         this.loops = loops;
     }
 
-    /** Adds replicas that were read back. Before {@link #open}. */
-    void recovered(Map<Long, ReplicaState> found) {
+    /**
+     * Opens all replicas of this node, and drops those that the metadata has removed since they were sorted out.
+     *
+     * @param found by generation
+     */
+    void open(Map<Long, ReplicaState> found, ClusterImage image) {
         recovered.putAll(found);
-    }
-
-    /** Opens all replicas of this node, and drops what the journal has of replicas that the node no longer has. */
-    void open(ClusterImage image) {
         reload(image);
         recovered.keySet().forEach(context.journal::drop);
         recovered.clear();

@@ -35,6 +35,7 @@ final class JournalRecovery implements RecoveryVisitor {
     private final Map<Long, String> damaged = new LinkedHashMap<>();
 
     private final Set<Long> withoutCheckpoint = new HashSet<>();
+    private final Map<Long, Long> incarnations = new HashMap<>();
 
     /** Ends the recovery. @return the replicas, by stream, which is their generation */
     Map<Long, ReplicaState> finish() {
@@ -54,6 +55,11 @@ final class JournalRecovery implements RecoveryVisitor {
         return damaged;
     }
 
+    /** The queue of a replica; 0 if the record that tells it is unreadable. */
+    long incarnation(long generation) {
+        return incarnations.getOrDefault(generation, 0L);
+    }
+
     private Stream stream(long number) {
         return streams.computeIfAbsent(number, each -> new Stream(new ReplicaState(true), null));
     }
@@ -70,7 +76,7 @@ final class JournalRecovery implements RecoveryVisitor {
         }
         try {
             RecordReader in = new RecordReader(content.remaining(), content::next);
-            in.getFixedLong(); // the incarnation of the queue
+            incarnations.put(stream, in.getFixedLong());
             var restored = new ReplicaCheckpoint.Restored(in);
             streams.put(stream, new Stream(restored.state(), restored));
         } catch (CodecException | IndexOutOfBoundsException e) {
@@ -104,6 +110,7 @@ final class JournalRecovery implements RecoveryVisitor {
             return;
         }
         if (type == ReplicaDisk.BEGIN) {
+            incarnations.put(stream, payload.getLong(payload.position()));
             stream(stream);
             return;
         }
@@ -142,6 +149,7 @@ final class JournalRecovery implements RecoveryVisitor {
     @Override
     public void dropped(long stream) {
         streams.remove(stream);
+        incarnations.remove(stream);
         damaged.remove(stream);
         withoutCheckpoint.remove(stream);
     }

@@ -10,18 +10,21 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.cluster.metadata.StoredMetadata;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.core.LeaderCore;
-import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.RecoveryReport;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.setaside.SetAside;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * applied the metadata by which it is up: see docs/replication.md, "A node starts, stops or loses the majority".
  *
  * <pre>
- * new ── recover() ──► read back ── start() ──► NodeUp proposed ── applied here ──► serving
+ * new ── recover() ── sortOut() ── start() ─────► NodeUp proposed ── applied here ──► serving
  *                                                     ▲                                │ NodeDown of this boot applied
  *                                                     └────────────────────────────────┘
  * </pre>
@@ -69,7 +72,11 @@ public final class LocalReplicas {
     private final NodeUpProposal nodeUp;
     private final PlannedMoveRequests moves;
     private final CompletableFuture<Void> serving = new CompletableFuture<>();
-    private DamagedReplicas damaged = DamagedReplicas.NONE;
+    /** From {@link #recover} until the replicas are open. */
+    private @Nullable StoredReplicas stored;
+    /** Set by {@link #sortOut}. */
+    private @Nullable Arrival arrival;
+
     private boolean isServing;
     private boolean isStopping;
 
@@ -126,18 +133,24 @@ public final class LocalReplicas {
 
     /** Reads all replicas back, in the calling thread. Before {@link #start}. */
     public RecoveryReport recover() {
-        JournalRecovery recovery = new JournalRecovery();
-        RecoveryReport report = context.journal.recover(recovery);
-        Map<Long, ReplicaState> recovered = recovery.finish();
-        damaged = new DamagedReplicas(Map.copyOf(recovery.damaged()), report.isWholeDamaged());
-        assigned.recovered(recovered);
-        recovered.forEach(context.found::recovered);
-        nodeUp.damaged(damaged);
+        StoredReplicas read = new StoredReplicas(context.journal);
+        stored = read;
+        read.states().forEach(context.found::recovered);
         LOG.info(
                 "read back {} replicas, {} of them damaged",
-                recovered.size(),
-                damaged.reasons().size());
-        return report;
+                read.states().size(),
+                read.damaged().reasons().size());
+        return read.report();
+    }
+
+    /** See {@link Arrival#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */
+    public void sortOut(StoredMetadata own, boolean isReturning, SetAside setAside) throws IOException {
+        arrival =
+                Arrival.sortOut(Objects.requireNonNull(stored), retention(store.cluster()), own, isReturning, setAside);
+    }
+
+    private Retention retention(ClusterImage image) {
+        return new Retention(image, store.localNode(), store.storeId());
     }
 
     /** What {@link #recover} has found. */
@@ -147,8 +160,10 @@ public final class LocalReplicas {
 
     /** Proposes that this node is up. @return completes when this node has applied that, and serves */
     public CompletionStage<Void> start() {
+        Arrival told = Objects.requireNonNull(arrival, "the replicas are not sorted out");
         executor.execute(() -> {
             loops.forEach(this::tick);
+            nodeUp.tell(told);
             nodeUp.propose();
         });
         return serving;
@@ -210,6 +225,9 @@ public final class LocalReplicas {
             }
             return;
         }
+        if (!retention(image).mayDeleteUnassigned(store.boot())) {
+            return;
+        }
         stayUp();
         assigned.apply(delta, image);
         context.lost.changed(delta, image, store.localNode());
@@ -223,19 +241,22 @@ public final class LocalReplicas {
     }
 
     private void serve() {
-        if (!isServing) {
-            serve(store.cluster());
+        ClusterImage image = store.cluster();
+        if (!isServing && retention(image).mayDeleteUnassigned(store.boot())) {
+            serve(image);
         }
     }
 
     /** The node is up. */
     private void serve(ClusterImage image) {
         isServing = true;
+        StoredReplicas read = Objects.requireNonNull(stored);
+        stored = null;
+        DamagedReplicas damaged = read.damaged();
         damaged.log(image, store.localNode());
         context.lost.found(damaged.sentences(image, store.localNode()));
-        damaged = DamagedReplicas.NONE;
-        assigned.open(image);
-        nodeUp.damaged(DamagedReplicas.NONE);
+        assigned.open(read.states(), image);
+        nodeUp.tell(Arrival.WHOLE);
         // The first release writes a new manifest. Before this point the next start would miss the damage of the old
         // one.
         context.journal.setReleaseOwner(new ReplicaReleases(replicas, executor));

@@ -1,7 +1,6 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -22,7 +21,7 @@ final class NodeUpProposal {
     private final SerialExecutor executor;
     private final boolean isWitness;
     private final Runnable whenApplied;
-    private DamagedReplicas damaged = DamagedReplicas.NONE;
+    private Arrival arrival = Arrival.WHOLE;
     private boolean isProposing;
     private boolean isStopped;
 
@@ -34,9 +33,9 @@ final class NodeUpProposal {
         this.whenApplied = whenApplied;
     }
 
-    /** Sets which replicas the proposal reports as damaged. */
-    void damaged(DamagedReplicas replicas) {
-        damaged = replicas;
+    /** Sets what the proposal says of the replicas. */
+    void tell(Arrival told) {
+        arrival = told;
     }
 
     /** Whether the image has this node as up, with this boot and this data directory. */
@@ -64,8 +63,7 @@ final class NodeUpProposal {
         } else {
             LOG.info("proposing that {} is up, boot {}", self, store.boot());
         }
-        store.propose(new ClusterCommand.NodeUp(
-                        self, store.boot(), store.storeId(), isWitness, damaged.incarnations(store.cluster(), self)))
+        store.propose(arrival.command(store, isWitness))
                 .whenComplete((outcome, failure) -> executor.execute(this::answered));
     }
 

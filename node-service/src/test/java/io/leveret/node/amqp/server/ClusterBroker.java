@@ -18,6 +18,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
 import io.leveret.node.cluster.metadata.SharedMetadata;
+import io.leveret.node.cluster.metadata.StoredMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
@@ -30,6 +31,7 @@ import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +94,10 @@ final class ClusterBroker implements AutoCloseable {
         private final NettyPeerTransport transport;
         private final int linkPort;
 
+        private final SetAside setAside;
+
         Node(NodeName name, Path folder) throws Exception {
+            setAside = new SetAside(folder, new SystemClock());
             SystemClock clock = new SystemClock();
             SecureRandomness randomness = new SecureRandomness();
             EventLoops loops = opened(new EventLoops(2, faults));
@@ -124,6 +129,7 @@ final class ClusterBroker implements AutoCloseable {
         }
 
         private void start() throws Exception {
+            replicas.sortOut(StoredMetadata.NONE, false, setAside);
             replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
             port = server.start();
         }

@@ -191,6 +191,8 @@ class ClusterImageTest {
         List<ClusterCommand> all = new ArrayList<>(commands());
         all.add(new ClusterCommand.RenameNode(n("a"), n("z")));
         all.add(new ClusterCommand.OfFormatOne(vhost("v")));
+        all.add(new ClusterCommand.NodeBack(
+                new ClusterCommand.NodeUp(n("a"), 2, STORE, false, Set.of(3L)), Map.of(3L, 7L, 1L << 48, 300L)));
         for (ClusterCommand command : all) {
             CommandCodec.Proposal proposal = new CommandCodec.Proposal(op(1, 2, 1), command);
             assertThat(CommandCodec.decode(CommandCodec.encode(proposal))).isEqualTo(proposal);

@@ -314,6 +314,25 @@ class QueueRulesTest {
     }
 
     @Test
+    void forgettingAnUnrelatedNodeDoesNotOverrideWhenSynced() {
+        s.policy(WHEN_SYNCED);
+        s.shrink("q", "b");
+        s.shrink("q", "c");
+        s.down("a", 1);
+        s.down("c", 1);
+        assertThat(OnlyCopy.of(s.image, n("c")))
+                .as("while nodes of 0.3.0 would promote, the operator is asked")
+                .containsExactly(new OnlyCopy(q("q"), OnlyCopy.Kind.STALE_PROMOTION));
+
+        s.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
+        assertThat(OnlyCopy.of(s.image, n("c"))).isEmpty();
+        s.apply(new ClusterCommand.ForgetNode(n("c")));
+        assertThat(s.queue("q").leader()).isNull();
+        s.apply(new ClusterCommand.ForgetNode(n("a")));
+        assertThat(s.queue("q").leader()).isEqualTo(n("b"));
+    }
+
+    @Test
     void ofTwoNodesThatLeaveAtOnceTheOneWithTheLastWholeCopyStays() {
         s.shrink("q", "c");
         assertThat(s.image.queuesNeeding(n("a"))).isEmpty();

@@ -17,6 +17,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
+import io.leveret.node.cluster.metadata.StoredMetadata;
 import io.leveret.node.cluster.peer.LinkProbe;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
@@ -33,6 +34,7 @@ import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -123,7 +125,8 @@ final class ClusterFixture implements AutoCloseable {
         }
 
         /** Completes a start after {@link #open}: the node is announced to the others. */
-        CompletableFuture<Void> serve() {
+        CompletableFuture<Void> serve() throws IOException {
+            replicas.sortOut(StoredMetadata.NONE, false, new SetAside(folder, new SystemClock()));
             port = transport.start();
             introduce();
             return replicas.start().toCompletableFuture();

@@ -1,0 +1,266 @@
+package io.leveret.node;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.FeatureFile;
+import io.leveret.node.cluster.metadata.ForceBoot;
+import io.leveret.node.cluster.metadata.ForceBootReport;
+import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.Renaming;
+import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.metadata.StoredMetadata;
+import io.leveret.node.cluster.progress.PeerOpinion;
+import io.leveret.node.control.KnownMembers;
+import io.leveret.node.control.MemberControl;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How a node enters and leaves its cluster on an operator's command, and what it tells other nodes. Any thread. */
+final class MemberCommands implements MemberControl {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberCommands.class);
+
+    private static final Duration LEAVE_WITHIN = Duration.ofMinutes(2);
+    private static final Duration CONTACT_WITHIN = Duration.ofSeconds(30);
+
+    /** The process, which owns the broker. */
+    interface Host {
+        /** Null while there is none. */
+        @Nullable
+        Broker broker();
+
+        /** Runs a command, and keeps the broker from starting meanwhile. Refuses unless it is stopped. */
+        <T> T whileStopped(Command<T> command);
+
+        /** Opens a broker for one attempt of {@link Broker#leave}. Within {@link #whileStopped}. */
+        Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException;
+    }
+
+    /** Work of an operator's command. */
+    @FunctionalInterface
+    interface Command<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    private final NodeConfig config;
+    private final String version;
+    private final Host host;
+    private final ProcessState state;
+    private final ClusterEntry entry;
+    private final ClosedFolder folder;
+    private final Admission admission;
+    private final DataFolder ownData;
+    private final NodeClock clock = new SystemClock();
+    private final Randomness randomness = new SecureRandomness();
+
+    MemberCommands(
+            NodeConfig config,
+            String version,
+            Host host,
+            ProcessState state,
+            ClusterEntry entry,
+            ClosedFolder folder,
+            Admission admission) {
+        this.config = config;
+        this.version = version;
+        this.host = host;
+        this.state = state;
+        this.entry = entry;
+        this.folder = folder;
+        this.admission = admission;
+        this.ownData = new DataFolder(config.data(), null);
+    }
+
+    /** See {@link NodeControl#forceBoot}. */
+    void forceBoot() {
+        host.whileStopped(() -> {
+            force(Set.of());
+            return true;
+        });
+    }
+
+    private void force(Set<NodeName> forgotten) throws IOException {
+        Roster roster = entry.stored().orElseThrow(() -> new IOException("this node has no metadata to continue with"));
+        List<Standing> serving = new OtherSide(config, clock, randomness)
+                .ask(roster, Set.of(), any -> true)
+                .join();
+        if (!serving.isEmpty()) {
+            throw new IOException(serving.get(0).node()
+                    + " serves this cluster, which a forced start would split. Start this node with start_app");
+        }
+        ownData.change(() -> {
+            ForceBoot.prepare(folder.metadata(), forgotten);
+            entry.claims().reject(roster);
+        });
+    }
+
+    @Override
+    public ClusterImage storedMetadata() {
+        return host.whileStopped(() -> ForceBoot.preview(folder.metadata()));
+    }
+
+    @Override
+    public void forgetOffline(NodeName node) {
+        if (node.equals(config.nodeName())) {
+            throw new IllegalStateException("a node cannot forget itself. Run the command on the node that remains");
+        }
+        host.whileStopped(() -> {
+            force(Set.of(node));
+            return true;
+        });
+    }
+
+    @Override
+    public void rename(NodeName to) {
+        host.whileStopped(() -> {
+            if (!entry.hasData()) {
+                throw new IOException("this node has no data. Just start it under the new name");
+            }
+            ownData.change(() -> new Renaming(config.nodeName(), to).store(folder.metadata()));
+            return true;
+        });
+    }
+
+    @Override
+    public void calledBy(NodeName node, String clusterId, @Nullable String control) {
+        if (config.standby() == null && unchecked(() -> admission.calledBy(node, clusterId, control))) {
+            Broker running = host.broker();
+            if (running != null) {
+                running.setback()
+                        .complete(Setback.of("it serves a cluster of its own, but " + node + " counts it as a member"));
+            }
+        }
+    }
+
+    @Override
+    public PeerOpinion opinionOf(NodeName asking) {
+        Broker running = host.broker();
+        return unchecked(() -> admission.opinionOf(asking, running == null ? null : running.store()));
+    }
+
+    @Override
+    public SetAside setAside() {
+        return folder.setAside();
+    }
+
+    @Override
+    public Standing standing(NodeName asking) {
+        Broker running = host.broker();
+        if (running == null || state.isStarting()) {
+            throw new IllegalStateException("the broker does not run");
+        }
+        return unchecked(() -> running.forceBoots().standing(asking));
+    }
+
+    @Override
+    public ForceBootReport forceBootReport() {
+        return unchecked(() -> ForceBootReport.read(MetadataFolder.in(config.data())));
+    }
+
+    @Override
+    public KnownMembers known() {
+        Broker running = host.broker();
+        return new MemberStatus(config, unchecked(entry::stored).orElse(null), running == null ? null : running.store())
+                .known(state.name(), version, entry.obstacle());
+    }
+
+    @Override
+    public List<String> features() {
+        return unchecked(new FeatureFile(config.data())::read);
+    }
+
+    @Override
+    public Greeting greeting() {
+        return unchecked(entry::greeting);
+    }
+
+    @Override
+    public Left reset(Reset how) {
+        return host.whileStopped(() -> {
+            boolean hasOthers = how != Reset.FORCED
+                    && entry.hasData()
+                    && entry.stored().orElseThrow().members().size() > 1;
+            StoredMetadata before = hasOthers ? ownData.locked(folder::stored) : StoredMetadata.NONE;
+            List<QueueName> lost = hasOthers ? leave() : List.of();
+            Left left = new Left(lost, ownData.locked(() -> folder.reset(how, before)));
+            LOG.info("this node was reset: it has no queues, and belongs to no cluster");
+            return left;
+        });
+    }
+
+    private List<QueueName> leave() throws IOException, InterruptedException {
+        long end = clock.nanoTime() + LEAVE_WITHIN.toNanos();
+        state.leaving();
+        try {
+            ownData.change(() -> {
+                entry.claim();
+                admission.awaitLeaving(end);
+            });
+        } catch (ForgottenException e) {
+            return List.of();
+        } finally {
+            entry.entered();
+            state.stopped();
+        }
+        // The peers may have objected to the log.
+        entry.hasData();
+        while (true) {
+            Optional<List<QueueName>> lost = host.tryToLeave(Duration.ofNanos(Math.max(0, end - clock.nanoTime())));
+            if (lost.isPresent()) {
+                return lost.get();
+            }
+            LOG.warn("other nodes failed while this one left, so it takes part again until its queues are safe");
+        }
+    }
+
+    @Override
+    public Optional<Left> join(String control, Reset how) {
+        return host.whileStopped(() -> {
+            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
+            if (entry.isMemberOf(cluster)) {
+                return Optional.empty();
+            }
+            Left left = reset(how);
+            ownData.change(() -> entry.enter(cluster, true));
+            return Optional.of(left);
+        });
+    }
+
+    @Override
+    public void updateMembers(String control) {
+        host.whileStopped(() -> {
+            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
+            if (!entry.isMemberOf(cluster)) {
+                throw new IOException(
+                        "the node at " + control + " does not have this one in its cluster. Use join_cluster");
+            }
+            ownData.change(() -> entry.enter(cluster, false));
+            return true;
+        });
+    }
+
+    static <T> T unchecked(Command<T> command) {
+        try {
+            return command.run();
+        } catch (IOException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw new IllegalStateException("this node is stopping", e);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.leveret.node.setaside;
+
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.ChangeCodec;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the messages of one replica that are set aside.
+ *
+ * @param queue null if no metadata told which queue the replica belonged to
+ * @param sinceMillis when they were set aside
+ */
+public record SetAsideQueue(
+        String id, @Nullable QueueDefinition queue, long messages, long bytes, long sinceMillis, String reason) {
+    private static final int VERSION = 1;
+
+    byte[] encode() {
+        RecordWriter out = new RecordWriter();
+        out.putByte(VERSION);
+        out.putFlag(queue != null);
+        if (queue != null) {
+            ChangeCodec.write(out, new DefinitionChange.DeclareQueue(queue, null));
+        }
+        out.putVar(messages);
+        out.putVar(bytes);
+        out.putVar(sinceMillis);
+        out.putText(reason);
+        return out.sealed();
+    }
+
+    /** @throws CodecException when the bytes are damaged, or of another version */
+    static SetAsideQueue decode(String id, byte[] bytes) {
+        RecordReader in = RecordReader.ofSealed(bytes);
+        int version = in.getByte();
+        if (version != VERSION) {
+            throw new CodecException("version " + version);
+        }
+        QueueDefinition queue = in.getFlag() && ChangeCodec.read(in) instanceof DefinitionChange.DeclareQueue declared
+                ? declared.queue()
+                : null;
+        return new SetAsideQueue(id, queue, in.getVar(), in.getVar(), in.getVar(), in.getText());
+    }
+
+    @Override
+    public String toString() {
+        return messages + " messages of " + (queue == null ? "an unknown queue" : "queue " + queue.name()) + " (id "
+                + id + ")";
+    }
+}

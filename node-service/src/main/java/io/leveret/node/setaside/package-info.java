@@ -1,0 +1,5 @@
+/** Messages that belong to no queue any more, and wait for an operator: see docs/recovery.md. */
+@NullMarked
+package io.leveret.node.setaside;
+
+import org.jspecify.annotations.NullMarked;

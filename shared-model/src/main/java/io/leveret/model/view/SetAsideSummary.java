@@ -1,0 +1,19 @@
+package io.leveret.model.view;
+
+import java.util.List;
+
+/**
+ * What one node has set aside.
+ *
+ * @param first the oldest entries, at most {@link #NAMED_MAX}
+ */
+public record SetAsideSummary(int queues, long messages, List<SetAsideView> first) {
+    public static final int NAMED_MAX = 10;
+
+    public static SetAsideSummary of(List<SetAsideView> all) {
+        return new SetAsideSummary(
+                all.size(),
+                all.stream().mapToLong(SetAsideView::messages).sum(),
+                all.stream().limit(NAMED_MAX).toList());
+    }
+}
