@@ -26,6 +26,11 @@ class ClusterSimulationTest {
         runAll(Role.CHANGING);
     }
 
+    @Test
+    void invariantsHoldWhenDisksAreAwayOrSetBack() {
+        runAll(Role.ACCIDENTS);
+    }
+
     private static void runAll(Role role) {
         Long one = Long.getLong("sim.seed");
         if (one != null) {

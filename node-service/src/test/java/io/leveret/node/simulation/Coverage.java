@@ -19,6 +19,8 @@ final class Coverage {
     int crashes;
     int wipes;
     int damages;
+    int broughtBack;
+    int setAside;
     int checkpoints;
     int deletes;
     int merges;
@@ -54,6 +56,8 @@ final class Coverage {
         crashes += other.crashes;
         wipes += other.wipes;
         damages += other.damages;
+        broughtBack += other.broughtBack;
+        setAside += other.setAside;
         checkpoints += other.checkpoints;
         deletes += other.deletes;
         merges += other.merges;
@@ -77,6 +81,7 @@ final class Coverage {
                 + checkpoints + ", deletes "
                 + deletes + ", merged " + merges + ", shrinks asked " + late + ", purged " + purged
                 + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew + ", joined " + joins
-                + ", left " + leaves + ", forgotten " + forgets;
+                + ", left " + leaves + ", forgotten " + forgets + ", brought back " + broughtBack + ", set aside "
+                + setAside;
     }
 }

@@ -60,6 +60,7 @@ final class Ledger {
     private final Map<Origin, Long> ackCommitted = new HashMap<>();
 
     private final Map<Origin, Long> ackOnDisk = new HashMap<>();
+    private boolean isSetBack;
     private final Map<Origin, List<Long>> deliveries = new HashMap<>();
     private final Map<ChannelKey, Long> highestDelivered = new HashMap<>();
 
@@ -137,6 +138,11 @@ final class Ledger {
     /** The record of a message became unreadable on a disk. Nothing else may be lost by that. */
     void damaged(Origin message) {
         damaged.add(message);
+    }
+
+    /** A disk was set back to a snapshot. If it is the only holder, it leads without the acks that it has lost. */
+    void setBack() {
+        isSetBack = true;
     }
 
     /** A leader appended an event. */
@@ -400,8 +406,9 @@ final class Ledger {
             return;
         }
         boolean isExcused = lossy.stream()
-                .anyMatch(
-                        each -> excuses.contains(each.kind()) && acknowledged < each.epoch() && each.epoch() <= epoch);
+                .anyMatch(each -> (isSetBack || excuses.contains(each.kind()))
+                        && acknowledged < each.epoch()
+                        && each.epoch() <= epoch);
         if (!isExcused) {
             throw new Violation(
                     "I5 " + origin + " delivered in epoch " + epoch + ", its ack was committed in " + acknowledged);

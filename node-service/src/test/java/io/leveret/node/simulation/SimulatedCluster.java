@@ -10,6 +10,8 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.LeaderCore;
@@ -72,6 +74,7 @@ final class SimulatedCluster {
 
     final MemberChanges changes = new MemberChanges(this);
     final Coverage coverage = new Coverage();
+    final DiskAccidents accidents = new DiskAccidents(this);
     final Faults faults = new Faults(this);
     final MemberChecks checks = new MemberChecks(this);
     final QueueSettings queueSettings;
@@ -104,6 +107,8 @@ final class SimulatedCluster {
         NONE,
         /** Nodes join and leave. */
         CHANGING,
+        /** Volumes are missing for a while, and disks are set back to snapshots. */
+        ACCIDENTS,
         /** Other queues share the journals of the nodes. */
         NEIGHBOUR,
         SOURCE,
@@ -158,13 +163,12 @@ final class SimulatedCluster {
         publishDeadline = STEP_NANOS * (random.nextInt(4) == 0 ? 150 : 100_000);
         hasPolicyChanges = random.nextInt(5) < 2;
         hasQueueChanges = random.nextInt(5) < 2 && !role.isDeadLettering();
-        hasDamage = random.nextInt(5) < 2 && role != Role.NEIGHBOUR;
+        hasDamage = random.nextInt(5) < 2 && role != Role.NEIGHBOUR && role != Role.ACCIDENTS;
         isSlowDisk = random.nextInt(2) == 0;
         inSyncMin = random.nextInt(6) == 0 ? 2 : 1;
         random.nextInt(); // Unused. RuleMutationTest knows seeds that depend on the number of random draws.
         isAutomatic = random.nextInt(3) != 0;
-        faultRate =
-                List.of(.01, .025, .05).get(random.nextInt(3)) * (hasPlannedMoves || role == Role.CHANGING ? .4 : 1);
+        faultRate = List.of(.01, .025, .05).get(random.nextInt(3)) * (hasPlannedMoves || length() > 1 ? .4 : 1);
         metadataRate = random.nextInt(3) == 0 ? .02 : .1;
         isVicious = random.nextInt(3) == 0;
         mirrorDeadline = STEP_NANOS * (random.nextInt(3) == 0 || isVicious ? 500 : 60);
@@ -249,9 +253,9 @@ final class SimulatedCluster {
         return coverage();
     }
 
-    /** Changes of members take longer, and a slow link then has more to carry at the end. */
+    /** Changes of members and disks take longer, and a slow link then has more to carry at the end. */
     private int length() {
-        return role == Role.CHANGING ? 3 : 1;
+        return role == Role.CHANGING || role == Role.ACCIDENTS ? 3 : 1;
     }
 
     Coverage coverage() {
@@ -279,6 +283,9 @@ final class SimulatedCluster {
             each.boot = 0;
             apply(new ClusterCommand.NodeUp(each.name, 1, each.store, false, each.damaged));
         }
+        if (role == Role.ACCIDENTS) {
+            apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
+        }
         apply(declare());
         for (SimulatedNode each : nodes) {
             each.start();
@@ -293,11 +300,13 @@ final class SimulatedCluster {
 
     private void apply(ClusterCommand command) {
         QueuePlacement before = metadata.newest().placement(QUEUE);
-        List<Promotion> promotions = changes.admits(command) ? metadata.apply(command) : null;
+        List<Promotion> promotions =
+                changes.admits(command) && accidents.admits(command) ? metadata.apply(command) : null;
         if (promotions == null) {
             return;
         }
         changes.applied(command);
+        accidents.applied(command, before);
         MemberChecks.ofStaleCommand(command, before);
         othersThen.add(
                 deadLetters == null ? 0 : deadLetters.other(this).metadata.last());
@@ -325,6 +334,8 @@ final class SimulatedCluster {
     void faultyStep() {
         if (role == Role.CHANGING) {
             changes.step();
+        } else if (role == Role.ACCIDENTS) {
+            accidents.step();
         }
         if (random.nextDouble() < faultRate) {
             faults.next();
@@ -457,6 +468,7 @@ final class SimulatedCluster {
     void beginRest() {
         isResting = true;
         changes.end();
+        accidents.end();
         network.unblockAll();
         for (SimulatedNode each : nodes) {
             each.isCutOff = false;

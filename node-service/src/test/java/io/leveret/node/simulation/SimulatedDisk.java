@@ -9,8 +9,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +109,28 @@ final class SimulatedDisk {
 
     void delete(Stream stream) {
         streams.remove(stream);
+    }
+
+    /** What a snapshot of the disk has. */
+    SimulatedDisk snapshot() {
+        SimulatedDisk copy = new SimulatedDisk();
+        streams.forEach((stream, records) -> {
+            Records same = new Records();
+            same.written.addAll(records.written.subList(0, records.synced));
+            same.synced = records.synced;
+            same.checkpoint = records.checkpoint;
+            same.covered = records.covered;
+            copy.streams.put(stream, same);
+        });
+        return copy;
+    }
+
+    /** The publishes whose messages were ever written to a replica. */
+    Set<Origin> origins(Stream stream) {
+        return records(stream).stream()
+                .map(SimulatedDisk::origin)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
     }
 
     void wipe() {

@@ -32,7 +32,7 @@ final class SimulatedNode {
     final SimulatedCluster cluster;
     final int number;
     final NodeName name;
-    final SimulatedDisk disk = new SimulatedDisk();
+    SimulatedDisk disk = new SimulatedDisk();
     ManualExecutor executor = new ManualExecutor();
     long boot;
     UUID store;
@@ -47,7 +47,7 @@ final class SimulatedNode {
     @Nullable
     SimulatedReplica replica;
 
-    private final Map<SimulatedDisk.Stream, ReplicaState> recoveredStates = new HashMap<>();
+    final Map<SimulatedDisk.Stream, ReplicaState> recoveredStates = new HashMap<>();
     private final List<Runnable> later = new ArrayList<>();
     private final List<SimulatedConsumer.AtLeader> served = new ArrayList<>();
     private long connectedEpoch;
@@ -219,6 +219,7 @@ final class SimulatedNode {
         }
         for (SimulatedDisk.Stream each : disk.streams()) {
             if (!each.equals(wanted)) {
+                cluster.accidents.deleted(this, each);
                 disk.delete(each);
                 if (process != null) {
                     process.drop(this, each);
@@ -393,7 +394,7 @@ final class SimulatedNode {
                 onImage(cluster.metadata.image(applied));
             }
             if (!isReady && !isCutOff && applied == cluster.metadata.last()) {
-                cluster.metadata.propose(new ClusterCommand.NodeUp(name, boot, store, false, damaged));
+                cluster.metadata.propose(cluster.accidents.arrival(this));
             }
             if (replica != null && isReady) {
                 if (replica.leader != null) {
