@@ -74,6 +74,16 @@ class DataUpgradeTest {
     }
 
     @Test
+    void aNodeThatNeverWroteASnapshotOpensWhole() throws Exception {
+        for (Path each : FileTree.list(data)) {
+            if (each.getFileName().toString().startsWith("snapshot.")) {
+                Files.delete(each);
+            }
+        }
+        node.run(DataUpgradeTest::expectWhole);
+    }
+
+    @Test
     void aKillAfterAnyStepLeadsToTheSameFolder() throws IOException {
         node.upgrade().run();
         Map<String, Integer> converted = files(data);

@@ -117,11 +117,11 @@ public final class FormatOneMetadata {
             }
         }
         AtomicFile.fsyncFolder(current);
+        Path snapshots = Files.createDirectory(target.resolve("sm"));
         Path snapshot = StoredLog.snapshot(source);
         if (snapshot != null) {
             byte[] converted = ImageBytes.encode(ImageBytes.decodeFormatOne(Files.readAllBytes(snapshot)));
-            new AtomicFile(Files.createDirectory(target.resolve("sm")).resolve(snapshot.getFileName()))
-                    .write(converted);
+            new AtomicFile(snapshots.resolve(snapshot.getFileName())).write(converted);
         }
     }
 
