@@ -235,6 +235,16 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only OperatorFaultsIT: docs/fault-injection.md. -->
+      <id>operator</id>
+      <properties>
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>OperatorFaultsIT</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only ApplicationsIT: docs/applications.md. -->
       <id>applications</id>
       <properties>

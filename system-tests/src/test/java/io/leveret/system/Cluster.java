@@ -129,6 +129,13 @@ final class Cluster extends BrokerCluster {
         return started(cluster);
     }
 
+    /** Nodes in the lab that the caller launches. There is no admin, and the data is in plain folders. */
+    static Cluster unstarted(String name, int count, Map<String, String> settings, Lab lab)
+            throws IOException, InterruptedException {
+        endShared();
+        return new Cluster(name, count, settings, lab);
+    }
+
     /** Starts nodes and admin of another checkout, whose programs are packaged. */
     static Cluster startFrom(Path checkout, String name, int count) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(name, count, Map.of(), null);
@@ -216,6 +223,21 @@ final class Cluster extends BrokerCluster {
 
     @Override
     void launch(int node) throws IOException {
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", members(node)));
+    }
+
+    /** Starts a node whose settings name no other one. With an empty data folder it founds a cluster. */
+    void launchAlone(int node) throws IOException {
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node)));
+    }
+
+    /** Starts a node that joins the other one if its data folder is empty. */
+    void launchJoining(int node, int other) throws IOException {
+        String control = host(other) + ":" + controlPort(other);
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node), "LEVERET_JOIN", control));
+    }
+
+    private void launch(int node, Map<String, String> discovery) throws IOException {
         // A second process on the same data would stop, and would replace the first one in the list of processes.
         assertThat(isRunning(node)).as("rabbit%d runs already", node).isFalse();
         Ports own = nodes.get(node - 1);
@@ -230,7 +252,7 @@ final class Cluster extends BrokerCluster {
         environment.putIfAbsent("LEVERET_PUBLISH_DEADLINE_SECONDS", "60");
         environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
-        environment.put("LEVERET_INITIAL_MEMBERS", members(node));
+        environment.putAll(discovery);
         environment.put(FIRST_AMQP_PORT, String.valueOf(own.amqp()));
         environment.put("LEVERET_METRICS_PORT", String.valueOf(own.metrics()));
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
@@ -277,11 +299,15 @@ final class Cluster extends BrokerCluster {
     private String members(int node) {
         List<String> all = new ArrayList<>();
         for (int i = 1; i <= Math.max(founders, node); i++) {
-            Ports each = nodes.get(i - 1);
-            all.add(nodeName(i) + "=" + host(i) + ":" + each.link() + ":" + each.hazelcast() + ":" + each.raft() + ":"
-                    + each.control());
+            all.add(member(i));
         }
         return String.join(",", all);
+    }
+
+    private String member(int node) {
+        Ports own = nodes.get(node - 1);
+        return nodeName(node) + "=" + host(node) + ":" + own.link() + ":" + own.hazelcast() + ":" + own.raft() + ":"
+                + own.control();
     }
 
     /** Runs a node process that must stop without being asked, and returns its output. */
@@ -387,10 +413,13 @@ final class Cluster extends BrokerCluster {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("LEVERET_SECRET_FILE", secret.toString());
         builder.environment().put("LEVERET_CONTROL", host(node) + ":" + controlPort(node));
+        // For commands that name another node.
+        builder.environment().put("LEVERET_INITIAL_MEMBERS", members(nodes.size()));
         File out = Files.createTempFile(folder(), "ctl", ".out").toFile();
         File err = Files.createTempFile(folder(), "ctl", ".err").toFile();
         Process process = builder.redirectOutput(out).redirectError(err).start();
-        assertThat(process.waitFor(120, TimeUnit.SECONDS))
+        // Longer than a reset waits, which then says what was in its way.
+        assertThat(process.waitFor(150, TimeUnit.SECONDS))
                 .as("%s ends", command)
                 .isTrue();
         return new Output(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));

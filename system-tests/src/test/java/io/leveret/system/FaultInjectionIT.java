@@ -32,17 +32,12 @@ class FaultInjectionIT {
 
     @BeforeAll
     static void checkRequirements() throws Exception {
-        Requirement.met(
-                "root, ip and iptables are needed for network namespaces",
-                "/bin/sh",
-                "-c",
-                "PATH=$PATH:/sbin:/usr/sbin; iptables -V && ip netns add leveret-0 && ip netns del leveret-0");
+        Lab.checkRequirements();
         Requirement.met(
                 "loop devices and mkfs.ext4 are needed for disks",
                 "/bin/sh",
                 "-c",
                 "PATH=$PATH:/sbin:/usr/sbin; losetup --find && mkfs.ext4 -V");
-        Requirement.needs("cc", "/usr/bin/cc", "--version");
         if (brokers().contains(Broker.RABBITMQ)) {
             Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
         }

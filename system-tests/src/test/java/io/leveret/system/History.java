@@ -100,10 +100,33 @@ final class History {
 
     /** How many confirmed messages no client has received yet. */
     long missing() {
+        return undelivered().size();
+    }
+
+    /** The confirmed messages that no client has received yet. */
+    List<Publish> undelivered() {
         Set<String> received = deliveries.stream().map(each -> each.value).collect(Collectors.toSet());
         return published.values().stream()
                 .filter(each -> each.answer == Answer.ACK && !received.contains(each.value))
-                .count();
+                .toList();
+    }
+
+    List<Publish> answered(Answer answer) {
+        return published.values().stream().filter(each -> each.answer == answer).toList();
+    }
+
+    /** A sentence for each message that came from a queue to which nobody had published it. */
+    List<String> unexpected() {
+        return deliveries.stream()
+                .filter(each -> !isExpected(each))
+                .map(each -> "unexpected: " + each.value + " came from " + each.queue)
+                .distinct()
+                .toList();
+    }
+
+    private boolean isExpected(Delivery delivery) {
+        Publish publish = published.get(delivery.value);
+        return publish != null && publish.queue.equals(delivery.queue);
     }
 
     /** How many deliveries there were beyond the first one of each message. */
@@ -164,7 +187,7 @@ final class History {
                 .sorted(Comparator.comparingLong(each -> each.received))
                 .forEach(each -> received.computeIfAbsent(each.value, value -> new ArrayList<>())
                         .add(each));
-        List<String> found = new ArrayList<>();
+        List<String> found = new ArrayList<>(unexpected());
         for (Publish each : published.values()) {
             if (each.answer == Answer.ACK && !received.containsKey(each.value)) {
                 found.add("lost: " + each.value + " in " + each.queue + ", confirmed " + millis(each.answered - fault)
@@ -176,9 +199,7 @@ final class History {
         Map<String, Long> settled = settledUntil(fault);
         received.forEach((value, all) -> {
             Publish publish = published.get(value);
-            if (publish == null || !publish.queue.equals(all.get(0).queue)) {
-                found.add("unexpected: " + value + " came from " + all.get(0).queue);
-            } else {
+            if (publish != null) {
                 repeated(all, settled.getOrDefault(publish.queue, Long.MIN_VALUE), publish, found);
             }
         });

@@ -44,6 +44,16 @@ final class Lab implements AutoCloseable {
         wrongClock = Preload.library("wrong-clock", clocks);
     }
 
+    /** Skips the test on a machine that cannot have a lab. Disks need more. */
+    static void checkRequirements() throws Exception {
+        Requirement.met(
+                "root, ip and iptables are needed for network namespaces",
+                "/bin/sh",
+                "-c",
+                "PATH=$PATH:/sbin:/usr/sbin; iptables -V && ip netns add leveret-0 && ip netns del leveret-0");
+        Requirement.needs("cc", "/usr/bin/cc", "--version");
+    }
+
     /** Builds the network. Removes what an interrupted run has left of it. */
     static Lab of(int nodes) throws IOException, InterruptedException {
         Lab lab = new Lab(nodes);
@@ -154,8 +164,12 @@ final class Lab implements AutoCloseable {
 
     /** The node no longer receives packets from the other. */
     void cut(int node, int other) throws IOException, InterruptedException {
+        dropRule("-A", node, other);
+    }
+
+    private void dropRule(String action, int node, int other) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(on(node));
-        command.addAll(List.of("iptables", "-w", "-A", "INPUT", "-s", address(other), "-j", "DROP"));
+        command.addAll(List.of("iptables", "-w", action, "INPUT", "-s", address(other), "-j", "DROP"));
         run(command.toArray(String[]::new));
     }
 
@@ -164,6 +178,14 @@ final class Lab implements AutoCloseable {
         for (int other : others(node)) {
             cut(node, other);
             cut(other, node);
+        }
+    }
+
+    /** Undoes one {@link #isolate}. Others that overlap with it stay. */
+    void reconnect(int node) throws IOException, InterruptedException {
+        for (int other : others(node)) {
+            dropRule("-D", node, other);
+            dropRule("-D", other, node);
         }
     }
 
@@ -212,7 +234,7 @@ final class Lab implements AutoCloseable {
         Files.delete(clocks);
     }
 
-    private static String run(String... command) throws IOException, InterruptedException {
+    static String run(String... command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().merge("PATH", ":/usr/sbin:/sbin", String::concat);
         Process process = builder.start();

@@ -3,6 +3,7 @@ package io.leveret.system;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.impl.DefaultExceptionHandler;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,7 +34,12 @@ abstract class LoadClient implements AutoCloseable {
     }
 
     final void start() {
-        timer.scheduleWithFixedDelay(this::turn, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        start(TICK_MILLIS);
+    }
+
+    /** @param tickMillis the time between two turns */
+    final void start(int tickMillis) {
+        timer.scheduleWithFixedDelay(this::turn, 0, tickMillis, TimeUnit.MILLISECONDS);
     }
 
     private void turn() {
@@ -61,6 +67,12 @@ abstract class LoadClient implements AutoCloseable {
         factory.setConnectionTimeout(5_000);
         factory.setHandshakeTimeout(10_000);
         factory.setChannelRpcTimeout(30_000);
+        factory.setExceptionHandler(new DefaultExceptionHandler() {
+            @Override
+            public void handleUnexpectedConnectionDriverException(Connection broken, Throwable cause) {
+                // Broken connections are the aim of these tests. A line for each would bury the report.
+            }
+        });
         return factory.newConnection(name);
     }
 
