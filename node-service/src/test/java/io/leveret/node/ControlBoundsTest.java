@@ -117,9 +117,11 @@ class ControlBoundsTest {
     }
 
     @Test
-    void callersOfTheNextReleaseAreServedAndLaterOnesAreNot() {
+    void callersUpToTheNextReleaseAreServedAndLaterOnesAreNot() {
         try {
-            node.callerVersion++;
+            node.callerVersion = ControlVersion.of(null);
+            expect(200, node.get("/node"));
+            node.callerVersion = ControlVersion.CURRENT + 1;
             expect(200, node.get("/node"));
             node.callerVersion++;
             expect(400, "one release apart", node.get("/node"));

@@ -2,12 +2,12 @@ package io.leveret.model.control;
 
 import org.jspecify.annotations.Nullable;
 
-/** The version of the control API. Requests and answers carry it. Two versions work together if they are neighbours. */
+/** The version of the control API. Requests and answers carry it. A node serves all earlier versions, and the next one. */
 public final class ControlVersion {
     public static final String HEADER = "Leveret-Api";
 
     /** Raised by one in each release that changes the API. */
-    public static final int CURRENT = 2;
+    public static final int CURRENT = 3;
 
     /** Release 0.2.0 sends no header. */
     private static final int FIRST = 1;
@@ -21,6 +21,6 @@ public final class ControlVersion {
 
     /** Whether this release works with that version. */
     public static boolean isSupported(int version) {
-        return Math.abs(version - CURRENT) <= 1;
+        return version <= CURRENT + 1;
     }
 }
