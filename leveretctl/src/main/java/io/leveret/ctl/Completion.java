@@ -94,6 +94,7 @@ final class Completion {
             case "log_level" -> LogVerbs.LEVELS;
             case "apply-to" -> List.of("all", "exchanges", "queues");
             case "node", "seed_node", "existing_cluster_member_node" -> names("nodes");
+            case "id" -> fields("id", "node", "process", "set-aside");
             case "vhost" -> names("vhosts");
             case "user", "username" -> names("users");
             case "queue" -> names("queues", vhost);
@@ -104,12 +105,16 @@ final class Completion {
     }
 
     private List<String> names(String... path) {
+        return fields("name", path);
+    }
+
+    private List<String> fields(String field, String... path) {
         options.put("timeout", TIMEOUT_SECONDS);
         try {
             ControlClient client =
                     calls.apply(new CommandLineParser.Parts(List.of(), options)).client();
             return client.get(ControlClient.path(path) + "?disable_stats=true").values().stream()
-                    .map(each -> each.path("name").asString(""))
+                    .map(each -> each.path(field).asString(""))
                     .toList();
         } catch (CtlFailure | UsageFailure | NodeUnreachable e) {
             return List.of(); // the command itself will say what is wrong

@@ -142,7 +142,7 @@ final class MemberVerbs {
                                 + queue.path("vhost").asString("") + "', which had no mirror"));
         answer.path("set_aside").forEach(each -> call.print("Set aside " + SetAsideVerbs.describe(each)));
         if (!answer.path("set_aside").isEmpty()) {
-            call.print(SetAsideVerbs.advice(call.node()));
+            call.say(SetAsideVerbs.advice(call.node()) + ". A restore needs start_app first");
         }
         return answer;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -14,6 +15,10 @@ final class SetAsideVerbs {
     private static final String GROUP = "Cluster";
     private static final String LIST = "/node/process/set-aside";
     private static final int AWAIT_SECONDS = 60;
+    /** What has held up one queue for a minute, such as an alarm, may hold up a thousand. */
+    private static final int AWAIT_AGAIN_SECONDS = 5;
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
     private static final long PROGRESS_EVERY = 100_000;
 
     private SetAsideVerbs() {}
@@ -44,13 +49,17 @@ final class SetAsideVerbs {
 
     /** As in "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */
     static String describe(JsonNode entry) {
-        return entry.path("messages").asLong(0) + " messages of "
+        long messages = entry.path("messages").asLong(0);
+        return messages + (messages == 1 ? " message of " : " messages of ")
                 + (entry.hasNonNull("name") ? queue(entry) : "an unknown queue") + " (id " + id(entry) + ")";
     }
 
     private static String queue(JsonNode named) {
-        return "queue '" + named.path("name").asString("") + "' in vhost '"
+        String queue = "queue '" + named.path("name").asString("") + "' in vhost '"
                 + named.path("vhost").asString("") + "'";
+        // Clients choose the names, and a line break would forge a line of cluster_status.
+        return CONTROL.matcher(queue)
+                .replaceAll(each -> "\\\\x%02x".formatted((int) each.group().charAt(0)));
     }
 
     private static String id(JsonNode entry) {
@@ -109,8 +118,10 @@ final class SetAsideVerbs {
         List<JsonNode> entries = chosen(call);
         call.client().get("/node");
         List<String> failures = new ArrayList<>();
+        int seconds = Await.seconds(call, AWAIT_SECONDS);
         for (JsonNode each : entries) {
-            ControlClient.Answer last = restore(call, each);
+            ControlClient.Answer last = restore(call, each, seconds);
+            seconds = isFinal(last) ? seconds : Math.min(seconds, AWAIT_AGAIN_SECONDS);
             if (last.isOk()) {
                 call.say("Restored " + describe(each) + (call.has("queue") ? " to " + queue(last.body()) : ""));
             } else {
@@ -125,17 +136,22 @@ final class SetAsideVerbs {
         }
     }
 
-    private static ControlClient.Answer restore(Call call, JsonNode entry) {
+    private static boolean isFinal(ControlClient.Answer answer) {
+        return answer.status() < HttpURLConnection.HTTP_UNAVAILABLE;
+    }
+
+    private static ControlClient.Answer restore(Call call, JsonNode entry, int seconds) {
+        String path = ControlClient.path("node", "set-aside", id(entry), "restore");
         ObjectNode first = Texts.NODES.objectNode();
         JsonNode step = call.has("queue") ? first.put("vhost", call.vhost()).put("name", call.option("queue")) : first;
         long told = 0;
         while (true) {
             JsonNode request = step;
-            ControlClient.Answer answer = Await.result(
-                    Await.seconds(call, AWAIT_SECONDS),
-                    () -> call.client()
-                            .ask("POST", ControlClient.path("node", "set-aside", id(entry), "restore"), request),
-                    each -> each.status() < HttpURLConnection.HTTP_UNAVAILABLE);
+            ControlClient.Answer answer = call.client().ask("POST", path, request);
+            if (!isFinal(answer)) {
+                call.say("Waiting up to " + seconds + " s: " + answer.reason());
+                answer = Await.result(seconds, () -> call.client().ask("POST", path, request), SetAsideVerbs::isFinal);
+            }
             step = answer.body();
             if (!answer.isOk() || step.path("done").asBoolean(false)) {
                 return answer;

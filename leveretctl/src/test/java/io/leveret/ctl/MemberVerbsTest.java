@@ -3,6 +3,7 @@ package io.leveret.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MemberVerbsTest extends CtlTest {
@@ -25,6 +26,44 @@ class MemberVerbsTest extends CtlTest {
         assertThat(run.status()).isZero();
         assertThat(run.out()).contains("with rabbit@mq2", "ram has no effect", "Deleted queue 'q' in vhost '/'");
         assertThat(requests).contains("POST /node/process/join_cluster {\"control\":\"mq2:15681\"}");
+    }
+
+    @Test
+    void messagesAreSetAsideUnlessTheOperatorForcesTheirDeletion() {
+        answers.put("GET /node/process", "200 {\"state\":\"stopped\"}");
+        for (String[] command : new String[][] {{"reset"}, {"join_cluster", "rabbit@mq2"}}) {
+            String request = "POST /node/process/" + command[0];
+            answers.put(request, "200 {\"set_aside\":[" + SetAsideVerbsTest.ORDERS + "]}");
+            answers.put(request + "?discard=true", "200 {\"set_aside\":[]}");
+
+            assertThat(run(command).out())
+                    .contains(
+                            "Set aside 200 messages of queue 'orders' in vhost '/' (id a1)",
+                            "restore_set_aside --all",
+                            "start_app");
+            Run forced =
+                    run(Stream.concat(Stream.of(command), Stream.of("--force")).toArray(String[]::new));
+            assertThat(forced.status()).isZero();
+            assertThat(forced.out()).doesNotContain("aside");
+        }
+    }
+
+    @Test
+    void onlyForceGivesUpTheQueuesOfAForgottenNode() {
+        answers.put("GET /nodes", "200 [{\"name\":\"rabbit@mq2\",\"running\":false}]");
+        answers.put("DELETE /nodes/rabbit%40mq2?lose=nothing", "400 {\"reason\":\"it is not forgotten\"}");
+        answers.put("DELETE /nodes/rabbit%40mq2?lose=anything", """
+                200 {"only_copies":[{"vhost":"/","name":"a","kind":"unmirrored"},
+                {"vhost":"/","name":"b","kind":"not_in_sync"},{"vhost":"/","name":"c","kind":"stale_promotion"}]}""");
+
+        Run refused = run("forget_cluster_node", "rabbit@mq2");
+        assertThat(refused.status()).isEqualTo(CtlFailure.UNAVAILABLE);
+        assertThat(refused.err()).contains("it is not forgotten");
+        assertThat(run("forget_cluster_node", "--force", "rabbit@mq2").out())
+                .contains(
+                        "'a' in vhost '/' is lost",
+                        "'b' in vhost '/' loses the messages",
+                        "'c' in vhost '/' gets a leader");
     }
 
     @Test
