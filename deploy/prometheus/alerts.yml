@@ -99,6 +99,16 @@ groups:
           description: >-
             Start the nodes that are down. Do not reset them or delete their data, because that loses these messages.
 
+      - alert: LeveretMessagesSetAside
+        expr: leveret_messages_set_aside > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has set aside {{ $value }} messages, which no consumer gets"
+          description: >-
+            "leveretctl list_set_aside" on that node names their queues and the reason. Bring them back with
+            restore_set_aside, or delete them with discard_set_aside: see docs/recovery.md.
+
       - alert: LeveretReplicasFaulty
         expr: leveret_replicas_faulty > 0
         for: 2m

@@ -31,6 +31,16 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="LeveretNodeNotServing"}', value: 1}
+  - name: only the node that has set messages aside alerts
+    interval: 1m
+    input_series:
+      - {series: 'leveret_messages_set_aside{job="mq",instance="a"}', values: 0 200x10}
+      - {series: 'leveret_messages_set_aside{job="mq",instance="b"}', values: 0x11}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretMessagesSetAside",instance="a"}', value: 1}
   - name: a standby that waits, and another program that is down, are no faults
     interval: 1m
     input_series:

@@ -21,6 +21,8 @@ import io.leveret.model.view.QueueView;
 import io.leveret.model.view.Rate;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
+import io.leveret.model.view.SetAsideSummary;
+import io.leveret.model.view.SetAsideView;
 import io.leveret.model.view.UserView;
 import io.leveret.model.view.VhostView;
 import java.util.List;
@@ -129,7 +131,28 @@ public final class Samples {
                 1,
                 isRunning ? new CounterSet(Map.of("gc_num", new MessageStats.Count(12, 0.1))) : null,
                 isRunning ? Map.of("strategy", "rss", "total", Map.of("rss", 144_642_048)) : null,
-                false);
+                false,
+                null);
+    }
+
+    /** A running node that has set these messages aside. */
+    public static NodeView settingAside(String name, List<SetAsideView> entries) {
+        return new NodeView(
+                name,
+                "disc",
+                true,
+                List.of(),
+                nodeFigures(),
+                "broker",
+                "0.4.0",
+                false,
+                false,
+                1,
+                1,
+                null,
+                null,
+                false,
+                SetAsideSummary.of(entries));
     }
 
     /** A node with a memory alarm. */
@@ -148,7 +171,8 @@ public final class Samples {
                 1,
                 null,
                 null,
-                false);
+                false,
+                null);
     }
 
     private static NodeFigures nodeFigures() {

@@ -2,6 +2,8 @@ package io.leveret.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.view.SetAsideView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,35 @@ class VerdictPagesTest extends WithoutBrowserTest {
                         "/queues?reason=no_policy",
                         "4 queues have no mirroring policy",
                         "Mirror them");
+    }
+
+    @Test
+    void theOverviewNamesSetAsideMessagesToThoseWhoSeeAllQueues() throws Exception {
+        List<SetAsideView> entries = new ArrayList<>();
+        entries.add(new SetAsideView("id0", null, null, 1, 1, "", "the metadata was deleted"));
+        for (int i = 1; i < 12; i++) {
+            entries.add(new SetAsideView("id" + i, "hidden", "<b>q" + i, 1000, 1, "", "a reset"));
+        }
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, true),
+                        Samples.settingAside(Samples.N2, entries),
+                        Samples.settingAside(Samples.N3, List.of())));
+        logIn("mon", "pw");
+        assertThat(get("/").body())
+                .containsOnlyOnce("has set aside")
+                .containsSubsequence(
+                        "rabbit2@localhost has set aside 11,001 messages of 12 queues",
+                        "1 message of an unknown queue",
+                        "the metadata was deleted",
+                        "1,000 messages of queue &#39;&lt;b&gt;q1&#39; in virtual host &#39;hidden&#39;",
+                        "id9",
+                        "2 more queues",
+                        "leveretctl -n rabbit2@localhost restore_set_aside --all",
+                        "leveretctl -n rabbit2@localhost discard_set_aside --all");
+        logIn("pol", "pw");
+        assertThat(get("/").body()).contains("id=\"totals\"").doesNotContain("set aside", "q1&#39;");
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAside;
+import io.leveret.node.setaside.SetAsideQueue;
 import io.leveret.node.standby.Standby;
 import io.leveret.node.standby.StandbySettings;
 import io.leveret.node.tls.TlsMaterial;
@@ -95,6 +96,12 @@ final class NodeProcess implements NodeControl, MemberCommands.Host {
     public @Nullable ControlScope scope() {
         Broker running = broker;
         return running == null || state.isStarting() ? null : running.controlScope();
+    }
+
+    /** In any state of the broker. Empty if their folder cannot be read. */
+    Optional<Long> messagesSetAside() {
+        return Optional.ofNullable(setAside.glance())
+                .map(all -> all.stream().mapToLong(SetAsideQueue::messages).sum());
     }
 
     /** Empty while the broker is stopped or starting. */

@@ -31,7 +31,7 @@ final class ServedNode implements AutoCloseable {
         TlsMaterial material =
                 tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
         process = new NodeProcess(config, new FatalFaultHandler(), VERSION, material, serves -> isReady = serves);
-        opened.add(new MetricsServer(config.metrics(), process::metrics));
+        opened.add(new MetricsServer(config.metrics(), process::metrics, process::messagesSetAside));
         opened.add(new ControlServer(
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),

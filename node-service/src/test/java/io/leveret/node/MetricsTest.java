@@ -9,9 +9,11 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.prometheus.MetricsServer;
 import io.leveret.node.runtime.RecordedFaults;
+import io.leveret.node.setaside.SetAside;
 import io.leveret.node.tls.ClientTls;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -70,7 +72,7 @@ class MetricsTest {
     }
 
     private static MetricsServer serve(List<MetricsEndpoint> endpoints) {
-        return new MetricsServer(endpoints, node::metrics);
+        return new MetricsServer(endpoints, node::metrics, node::messagesSetAside);
     }
 
     @AfterAll
@@ -224,6 +226,17 @@ class MetricsTest {
                 .contains("'queues'", "queue_coarse_metrics");
         assertThat(ask(HTTP, "http://localhost:" + port + "/control/overview", 404))
                 .contains("/metrics/per-object");
+    }
+
+    @Test
+    void messagesCountForAsLongAsTheyAreSetAside() throws Exception {
+        SetAside folder = node.member().setAside();
+        var kept = new SetAside.Kept(new Message("", "q", new byte[2], new byte[1], true), Long.MAX_VALUE);
+        var pages = List.of(List.of(kept, kept), List.<SetAside.Kept>of()).iterator();
+        var added = folder.add("abc", null, "a test", pages::next);
+        await().until(() -> get("/metrics").contains("\nleveret_messages_set_aside 2"));
+        folder.delete(added);
+        await().until(() -> get("/metrics").contains("\nleveret_messages_set_aside 0"));
     }
 
     @Test

@@ -149,8 +149,9 @@ class ClusterPage {
         String node = fields.getOrDefault("node", "");
         Question.of(
                         "Forget node " + node + "?",
-                        "The cluster gives up its vote and all its copies of queues. It can only return as a new, "
-                                + "empty node. If its disk is intact, start it instead.",
+                        "The cluster gives up its vote and all its copies of queues. It refuses if only this node has "
+                                + "some confirmed messages. The node keeps its data, but can only return as a new node, "
+                                + "which sets its messages aside. If its disk is intact, start it instead.",
                         "Forget node",
                         "/cluster")
                 .askUnlessConfirmed(fields);

@@ -57,6 +57,7 @@ class OverviewPage {
         List<QueueSafety> queues = frame.judged(queueList.groups());
         model.addAttribute("alarms", Alarms.of(cluster));
         model.addAttribute("dead", DeadNode.all(cluster, queues, clock));
+        model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));

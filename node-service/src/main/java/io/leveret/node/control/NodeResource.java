@@ -6,9 +6,11 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.control.ClusterView.Selection;
+import io.leveret.node.metrics.NodeReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
@@ -206,9 +208,9 @@ final class NodeResource {
         VhostName name = vhost == null ? null : new VhostName(vhost);
         Selection selection = new Selection(name, name == null || queue == null ? null : new QueueName(name, queue))
                 .withSamples(request);
-        return Answer.of(resources
-                .cluster()
-                .local(ClusterView.parts(request.query().getOrDefault("parts", "")), selection)
-                .join());
+        Set<NodeReport.Part> parts = ClusterView.parts(request.query().getOrDefault("parts", ""));
+        NodeReport report = resources.cluster().local(parts, selection).join();
+        return Answer.of(
+                parts.contains(NodeReport.Part.SET_ASIDE) ? report.with(SetAsideResource.summary(resources)) : report);
     }
 }

@@ -131,7 +131,7 @@ final class OverviewResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         Map<String, NodeReport> reports = new HashMap<>();
-        cluster.reports(Set.of(Part.NODE), Selection.ALL.withSamples(request))
+        cluster.reports(Set.of(Part.NODE, Part.SET_ASIDE), Selection.ALL.withSamples(request))
                 .forEach(report -> reports.put(report.node(), report));
         List<NodeView> list = new ArrayList<>();
         for (ClusterNode node : image.nodes().values()) {
@@ -158,7 +158,8 @@ final class OverviewResource {
                 load.replicas() - load.leaders(),
                 report == null ? null : counters(report),
                 report == null ? null : report.memory(),
-                scope.store().cluster().isDraining(node.name()));
+                scope.store().cluster().isDraining(node.name()),
+                isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside());
     }
 
     private static @Nullable CounterSet counters(NodeReport report) {

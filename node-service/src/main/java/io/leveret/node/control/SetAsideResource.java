@@ -63,11 +63,10 @@ final class SetAsideResource {
 
     /** Null if the folder cannot be read: a status must answer all the same. */
     static @Nullable SetAsideSummary summary(Resources resources) {
-        try {
-            return SetAsideSummary.of(views(resources));
-        } catch (ControlRefusal e) {
-            return null;
-        }
+        List<SetAsideQueue> all = resources.node().member().setAside().glance();
+        return all == null
+                ? null
+                : SetAsideSummary.of(all.stream().map(SetAsideResource::view).toList());
     }
 
     private SetAside folder() {

@@ -75,6 +75,7 @@ final class Totals {
                 report.version(),
                 report.isPaused(),
                 totals,
+                null,
                 null);
     }
 

@@ -109,6 +109,7 @@ final class LocalReport {
                                 facts.version(),
                                 isPaused.getAsBoolean(),
                                 null,
+                                null,
                                 null));
     }
 

@@ -7,6 +7,7 @@ import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.QueueTraffic;
+import io.leveret.model.view.SetAsideSummary;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,8 @@ public record NodeReport(
         @Nullable String version,
         boolean isPaused,
         @Nullable NodeTotals totals,
-        @Nullable List<QueueFault> faults) {
+        @Nullable List<QueueFault> faults,
+        @Nullable SetAsideSummary setAside) {
 
     /** The same report with these queues, and with what is wrong with the node's copies of queues. */
     public NodeReport withQueues(List<QueueReport> led, List<QueueFault> found) {
@@ -60,7 +62,30 @@ public record NodeReport(
                 version,
                 isPaused,
                 totals,
-                found.isEmpty() ? null : found);
+                found.isEmpty() ? null : found,
+                setAside);
+    }
+
+    /** The same report with the messages that the node has set aside. */
+    public NodeReport with(@Nullable SetAsideSummary summary) {
+        return new NodeReport(
+                node,
+                queues,
+                owners,
+                connections,
+                channels,
+                consumers,
+                traffic,
+                figures,
+                churn,
+                counters,
+                memory,
+                exchanges,
+                version,
+                isPaused,
+                totals,
+                faults,
+                summary);
     }
 
     /** The parts that a client can request. */
@@ -72,6 +97,8 @@ public record NodeReport(
         DETAILS,
         EXCHANGES,
         NODE,
+        /** Releases before 0.4.0 ignore this. */
+        SET_ASIDE,
         /** Sums that replace the lists of queues, connections and channels. */
         TOTALS,
         /** Allows a sum for each vhost to replace its queues. Release 0.2.0 ignores this, and sends the queues. */

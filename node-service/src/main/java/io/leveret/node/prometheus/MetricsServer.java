@@ -36,11 +36,15 @@ public final class MetricsServer implements AutoCloseable {
      * Opens the ports.
      *
      * @param running the metrics of the broker, while it runs
+     * @param setAside the number of messages that the node has set aside, if it is known
      * @throws IllegalStateException when a port is taken, or a certificate cannot be used
      */
-    public MetricsServer(List<MetricsEndpoint> endpoints, Supplier<Optional<BrokerMetrics>> running) {
+    public MetricsServer(
+            List<MetricsEndpoint> endpoints,
+            Supplier<Optional<BrokerMetrics>> running,
+            Supplier<Optional<Long>> setAside) {
         for (MetricsEndpoint each : endpoints) {
-            MetricsServlet servlet = new MetricsServlet(each, running, meters);
+            MetricsServlet servlet = new MetricsServlet(each, running, setAside, meters);
             try {
                 WebServer server = factory(each)
                         .getWebServer(context ->

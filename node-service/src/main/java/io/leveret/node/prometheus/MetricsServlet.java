@@ -24,11 +24,17 @@ final class MetricsServlet extends HttpServlet {
 
     private final MetricsEndpoint endpoint;
     private final Supplier<Optional<BrokerMetrics>> running;
+    private final Supplier<Optional<Long>> setAside;
     private final JavaMeters meters;
 
-    MetricsServlet(MetricsEndpoint endpoint, Supplier<Optional<BrokerMetrics>> running, JavaMeters meters) {
+    MetricsServlet(
+            MetricsEndpoint endpoint,
+            Supplier<Optional<BrokerMetrics>> running,
+            Supplier<Optional<Long>> setAside,
+            JavaMeters meters) {
         this.endpoint = endpoint;
         this.running = running;
+        this.setAside = setAside;
         this.meters = meters;
     }
 
@@ -71,6 +77,12 @@ final class MetricsServlet extends HttpServlet {
             broker.write(broker.scrape(selection, ANSWER_WITHIN), selection, out);
         }
         out.general().flag("leveret_node_running", "0 while the broker is stopped or waits to start", broker != null);
+        setAside.get()
+                .ifPresent(count -> out.general()
+                        .gauge(
+                                "leveret_messages_set_aside",
+                                "Messages on this node that wait for restore_set_aside or discard_set_aside",
+                                count));
         if (!selection.isDetailed()) {
             out.write(meters.scrape());
         }

@@ -3,16 +3,14 @@ package io.leveret.node.setaside;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.RecordReader;
-import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,6 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +43,17 @@ public final class SetAside {
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 1 << 20;
 
+    private static final long GLANCE_MILLIS = 200;
+
     private final Path folder;
     private final NodeClock clock;
     /** Each status request lists the folder, and a description never changes. */
     private Map<String, SetAsideQueue> described = new HashMap<>();
+
+    private final BlockingThread reader = new BlockingThread(
+            "set-aside", fault -> LOG.error("the messages that are set aside cannot be listed", fault));
+    private final AtomicBoolean isGlancing = new AtomicBoolean();
+    private volatile @Nullable List<SetAsideQueue> glanced;
 
     /** @param deadlineMillis when it expires, or is due in a delay queue; {@link Long#MAX_VALUE} for never */
     public record Kept(Message message, long deadlineMillis) {}
@@ -106,9 +114,7 @@ public final class SetAside {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file));
             for (List<Kept> page = source.next(); !page.isEmpty(); page = source.next()) {
                 for (Kept each : page) {
-                    byte[] record = encode(each);
-                    out.writeInt(record.length);
-                    out.write(record);
+                    MessageFile.append(out, each);
                     messages++;
                     bytes += each.message().body().length;
                 }
@@ -119,24 +125,6 @@ public final class SetAside {
         SetAsideQueue written = new SetAsideQueue(id, queue, messages, bytes, clock.currentTimeMillis(), reason);
         new AtomicFile(draft.resolve(DESCRIPTION)).write(written.encode());
         return written;
-    }
-
-    private static byte[] encode(Kept kept) {
-        RecordWriter out = new RecordWriter();
-        out.putFixedLong(kept.deadlineMillis());
-        out.putFlag(kept.message().isPersistent());
-        out.putText(kept.message().exchange());
-        out.putText(kept.message().routingKey());
-        out.putBytes(kept.message().header());
-        out.putBytes(kept.message().body());
-        return out.sealed();
-    }
-
-    private static Kept decode(byte[] record) {
-        RecordReader in = RecordReader.ofSealed(record);
-        long deadline = in.getFixedLong();
-        boolean isPersistent = in.getFlag();
-        return new Kept(new Message(in.getText(), in.getText(), in.getBytes(), in.getBytes(), isPersistent), deadline);
     }
 
     /** Keeps a file beside the messages, such as the definitions of a cluster that this node has given up. @return its path */
@@ -167,6 +155,26 @@ public final class SetAside {
                 .toList();
     }
 
+    /** Like {@link #list}, for monitoring: while the disk is slow or hangs, this is the last list. Null if it is not known. */
+    public @Nullable List<SetAsideQueue> glance() {
+        if (isGlancing.compareAndSet(false, true)) {
+            CompletableFuture<Boolean> isRead = new CompletableFuture<>();
+            reader.execute(() -> {
+                try {
+                    glanced = list();
+                } catch (IOException e) {
+                    glanced = null;
+                } finally {
+                    isGlancing.set(false);
+                    isRead.complete(true);
+                }
+            });
+            isRead.completeOnTimeout(false, GLANCE_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return glanced;
+    }
+
     private Optional<SetAsideQueue> describe(String id) throws IOException {
         Path file = folder.resolve(id).resolve(DESCRIPTION);
         try {
@@ -174,61 +182,62 @@ public final class SetAside {
         } catch (CodecException e) {
             // The messages have checksums of their own, so they can still be restored into a queue that an operator
             // names.
-            return Optional.of(
-                    new SetAsideQueue(id, null, 0, 0, 0, file + " cannot be read, so their number is not known"));
+            return Optional.of(counted(id, file + " is damaged, so their queue is not known"));
         }
     }
 
-    /** The place after so many messages. */
-    public Cursor skip(SetAsideQueue queue, long messages) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(messagesOf(queue).toFile(), "r")) {
-            for (long left = messages; left > 0; left--) {
-                file.seek(length(file, queue) + file.getFilePointer());
+    /** A damaged stretch counts as a message, so that a restore does not take the file for complete. */
+    private SetAsideQueue counted(String id, String reason) throws IOException {
+        long messages = 0;
+        long bytes = 0;
+        try (MessageFile file = new MessageFile(messagesOf(id), 0)) {
+            for (Kept each = file.next(); each != null; each = file.next()) {
+                messages++;
+                bytes += each.message().body().length;
             }
-            return new Cursor(messages, file.getFilePointer());
+            return new SetAsideQueue(id, null, messages + file.gaps(), bytes, 0, reason);
         }
     }
 
-    /** Some messages from a place on; none after the last. */
+    /** The place after so many intact messages. */
+    public Cursor skip(SetAsideQueue queue, long messages) throws IOException {
+        try (MessageFile file = new MessageFile(messagesOf(queue.id()), 0)) {
+            long skipped = 0;
+            while (skipped < messages && file.next() != null) {
+                skipped++;
+            }
+            return new Cursor(messages, file.offset());
+        }
+    }
+
+    /**
+     * Some intact messages from a place on; none after the last.
+     *
+     * @throws IOException also after the last, if others are damaged or missing
+     */
     public Page read(SetAsideQueue queue, Cursor from) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(messagesOf(queue).toFile(), "r")) {
-            List<Kept> messages = new ArrayList<>();
-            file.seek(from.offset());
-            for (long at = from.offset();
-                    at < file.length() && messages.size() < PAGE_MESSAGES;
-                    at = file.getFilePointer()) {
-                byte[] record = new byte[length(file, queue)];
-                if (!messages.isEmpty() && at + record.length - from.offset() > PAGE_BYTES) {
-                    file.seek(at);
+        List<Kept> messages = new ArrayList<>();
+        long end = from.offset();
+        try (MessageFile file = new MessageFile(messagesOf(queue.id()), end)) {
+            while (messages.size() < PAGE_MESSAGES) {
+                Kept next = file.next();
+                if (next == null || (!messages.isEmpty() && file.offset() - from.offset() > PAGE_BYTES)) {
                     break;
                 }
-                file.readFully(record);
-                messages.add(decode(record));
+                messages.add(next);
+                end = file.offset();
             }
-            if (messages.isEmpty() && from.messages() < queue.messages()) {
-                throw damaged(queue, "it ends after " + from.messages() + " of " + queue.messages() + " messages");
-            }
-            return new Page(messages, new Cursor(from.messages() + messages.size(), file.getFilePointer()));
-        } catch (CodecException e) {
-            throw damaged(queue, "after message " + from.messages() + ": " + e.getMessage());
         }
-    }
-
-    private int length(RandomAccessFile file, SetAsideQueue queue) throws IOException {
-        long left = file.length() - file.getFilePointer() - Integer.BYTES;
-        int length = left < 0 ? -1 : file.readInt();
-        if (length < 0 || length > left) {
-            throw damaged(queue, "a message is cut off");
+        if (messages.isEmpty() && from.messages() < queue.messages()) {
+            throw new IOException(messagesOf(queue.id()) + " is damaged. " + from.messages()
+                    + " messages are restored, and the other " + (queue.messages() - from.messages())
+                    + " cannot be read. The file stays until discard_set_aside");
         }
-        return length;
+        return new Page(messages, new Cursor(from.messages() + messages.size(), end));
     }
 
-    private Path messagesOf(SetAsideQueue queue) {
-        return folder.resolve(queue.id()).resolve(MESSAGES);
-    }
-
-    private IOException damaged(SetAsideQueue queue, String how) {
-        return new IOException(messagesOf(queue) + " is damaged (" + how + "), and stays as it is");
+    private Path messagesOf(String id) {
+        return folder.resolve(id).resolve(MESSAGES);
     }
 
     /** Deletes the messages. It renames first, so that no listing finds a part of them. */

@@ -47,7 +47,7 @@ public record SetAsideQueue(
 
     @Override
     public String toString() {
-        return messages + " messages of " + (queue == null ? "an unknown queue" : "queue " + queue.name()) + " (id "
-                + id + ")";
+        return messages + (messages == 1 ? " message of " : " messages of ")
+                + (queue == null ? "an unknown queue" : "queue " + queue.name()) + " (id " + id + ")";
     }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param counters counters since the start of the node; the HTTP API shows them beside the figures
  * @param memory the use of memory in bytes, by purpose; the HTTP API shows it on request
  * @param isDrained whether it is in maintenance; release 0.2.0 does not tell
+ * @param setAside Leveret's addition: the messages that it has set aside; null if that is not known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeView(
@@ -37,5 +38,6 @@ public record NodeView(
         int mirrors,
         @Nullable CounterSet counters,
         @Nullable Map<String, Object> memory,
-        @JsonProperty("being_drained") @Nullable Boolean isDrained)
+        @JsonProperty("being_drained") @Nullable Boolean isDrained,
+        @JsonProperty("set_aside") @Nullable SetAsideSummary setAside)
         implements Named {}

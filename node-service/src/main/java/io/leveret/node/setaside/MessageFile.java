@@ -1,0 +1,124 @@
+package io.leveret.node.setaside;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.setaside.SetAside.Kept;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the file with the messages of one replica: see docs/formats.md. It steps over damage, so that a bad sector costs only
+ * the messages in it. One thread. Bound: one message.
+ */
+final class MessageFile implements AutoCloseable {
+    /** The length, the deadline and the flag. */
+    private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES + 1;
+    /** Above the largest body with its properties. */
+    private static final int RECORD_BYTES_MAX = 160 << 20;
+
+    private static final int DEADLINE_BITS = 48;
+    private static final int WINDOW_BYTES = 1 << 16;
+
+    private final RandomAccessFile file;
+    private final long size;
+    private byte[] window = new byte[0];
+    private long windowStart;
+    private long offset;
+    private int gaps;
+
+    MessageFile(Path path, long offset) throws IOException {
+        this.file = new RandomAccessFile(path.toFile(), "r");
+        this.size = file.length();
+        this.offset = offset;
+    }
+
+    static void append(DataOutputStream out, Kept kept) throws IOException {
+        RecordWriter record = new RecordWriter();
+        record.putFixedLong(kept.deadlineMillis());
+        record.putFlag(kept.message().isPersistent());
+        record.putText(kept.message().exchange());
+        record.putText(kept.message().routingKey());
+        record.putBytes(kept.message().header());
+        record.putBytes(kept.message().body());
+        byte[] sealed = record.sealed();
+        out.writeInt(sealed.length);
+        out.write(sealed);
+    }
+
+    /** The next intact message; null after the last. */
+    @Nullable
+    Kept next() throws IOException {
+        for (long at = offset; at < size; at++) {
+            Kept found = at + HEAD_BYTES <= size ? messageAt(at) : null;
+            if (found != null) {
+                return found;
+            }
+            gaps += at == offset ? 1 : 0;
+        }
+        offset = size;
+        return null;
+    }
+
+    /** Moves the offset behind the message, if one begins here. */
+    private @Nullable Kept messageAt(long at) throws IOException {
+        ByteBuffer head = ByteBuffer.wrap(read(at, HEAD_BYTES));
+        int length = head.getInt();
+        long deadline = head.getLong();
+        // In a search, this spares the checksum at nearly every byte.
+        boolean isLikely = at == offset || deadline == Long.MAX_VALUE || deadline >>> DEADLINE_BITS == 0;
+        if (!isLikely || length < HEAD_BYTES || length > Math.min(RECORD_BYTES_MAX, size - at - Integer.BYTES)) {
+            return null;
+        }
+        try {
+            RecordReader in = RecordReader.ofSealed(read(at + Integer.BYTES, length));
+            in.getFixedLong();
+            boolean isPersistent = in.getFlag();
+            Message message = new Message(in.getText(), in.getText(), in.getBytes(), in.getBytes(), isPersistent);
+            offset = at + Integer.BYTES + length;
+            return new Kept(message, deadline);
+        } catch (CodecException e) {
+            return null;
+        }
+    }
+
+    private byte[] read(long at, int length) throws IOException {
+        if (length > WINDOW_BYTES) {
+            return fromDisk(at, length);
+        }
+        if (at < windowStart || at + length > windowStart + window.length) {
+            window = fromDisk(at, (int) Math.min(WINDOW_BYTES, size - at));
+            windowStart = at;
+        }
+        int from = (int) (at - windowStart);
+        return Arrays.copyOfRange(window, from, from + length);
+    }
+
+    private byte[] fromDisk(long at, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        file.seek(at);
+        file.readFully(bytes);
+        return bytes;
+    }
+
+    /** Where the next message is expected. */
+    long offset() {
+        return offset;
+    }
+
+    /** The number of damaged stretches that this reader has stepped over. */
+    int gaps() {
+        return gaps;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}
