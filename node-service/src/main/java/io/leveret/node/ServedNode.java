@@ -9,6 +9,9 @@ import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsMaterial;
 import io.leveret.node.tls.WatchedBundles;
+import io.leveret.node.upgrade.DataUpgrade;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 
@@ -27,6 +30,7 @@ final class ServedNode implements AutoCloseable {
      * @throws RuntimeException when a port is taken, or a certificate cannot be used
      */
     ServedNode(NodeConfig config) {
+        convertOldData(config);
         TlsSettings tls = config.tls();
         TlsMaterial material =
                 tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
@@ -36,6 +40,18 @@ final class ServedNode implements AutoCloseable {
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
                 () -> isReady && !refusesClients()));
+    }
+
+    /** Before the ports open: asked meanwhile, this node would seem to belong to another cluster than its converted peers. */
+    private static void convertOldData(NodeConfig config) {
+        DataUpgrade upgrade = PartSettings.upgrade(config);
+        try {
+            if (config.standby() == null && upgrade.isDue()) {
+                new DataFolder(config.data(), null).change(upgrade::run);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private boolean refusesClients() {

@@ -123,7 +123,14 @@ class ArchitectureTest {
                             "runtime")),
             entry(
                     "upgrade",
-                    Set.of("journal", "cluster.discovery", "cluster.metadata", "cluster.replication", "runtime")),
+                    Set.of(
+                            "journal",
+                            "setaside",
+                            "cluster.discovery",
+                            "cluster.metadata",
+                            "cluster.progress",
+                            "cluster.replication",
+                            "runtime")),
             entry("shovel", Set.of("bridge", "broker.definitions", "broker.message", "cluster.metadata", "runtime")),
             entry("federation", Set.of("bridge", "broker.definitions", "broker.message", "cluster.metadata")),
             entry("migration", Set.of("bridge", "broker.definitions", "broker.message", "cluster.metadata", "runtime")),

@@ -7,6 +7,7 @@ import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.UnknownFormatException;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileOutputStream;
@@ -180,6 +181,10 @@ public final class SetAside {
         try {
             return new AtomicFile(file).read().map(bytes -> SetAsideQueue.decode(id, bytes));
         } catch (CodecException e) {
+            String unknown = e.unknown();
+            if (unknown != null) {
+                throw new UnknownFormatException(file, unknown);
+            }
             // The messages have checksums of their own, so they can still be restored into a queue that an operator
             // names.
             return Optional.of(counted(id, file + " is damaged, so their queue is not known"));

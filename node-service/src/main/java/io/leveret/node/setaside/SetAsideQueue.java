@@ -37,7 +37,7 @@ public record SetAsideQueue(
         RecordReader in = RecordReader.ofSealed(bytes);
         int version = in.getByte();
         if (version != VERSION) {
-            throw new CodecException("version " + version);
+            throw CodecException.unknown("version", version);
         }
         QueueDefinition queue = in.getFlag() && ChangeCodec.read(in) instanceof DefinitionChange.DeclareQueue declared
                 ? declared.queue()

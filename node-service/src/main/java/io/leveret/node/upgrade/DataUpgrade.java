@@ -52,6 +52,11 @@ public final class DataUpgrade {
         this.swap = new FolderSwap(this.data);
     }
 
+    /** Whether {@link #run} has a journal to convert, or a conversion to finish. It reads little, and needs no lock. */
+    public boolean isDue() throws IOException {
+        return FolderSwap.isUnfinished(data) || FormatOneJournal.isIn(data.resolve(FolderSwap.JOURNAL));
+    }
+
     /** @throws IOException when this release must not open the folder; its data is unchanged then */
     public void run() throws IOException {
         for (FolderSwap.Step step : prepare()) {

@@ -6,10 +6,13 @@ import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.FormatOneMetadata;
 import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.progress.Progress;
 import io.leveret.node.cluster.replication.DeliveredAtStop;
 import io.leveret.node.journal.FormatOneJournal;
 import io.leveret.node.journal.JournalVersions;
+import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.UnknownFormatException;
+import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -52,6 +55,8 @@ public final class StoredVersions {
         despiteDamage(() -> NodeIdentity.last(data));
         despiteDamage(() -> new RosterFile(data).read());
         despiteDamage(() -> ForceBootReport.read(metadata));
+        despiteDamage(() -> Progress.read(data));
+        despiteDamage(() -> new SetAside(data, new SystemClock()).list());
         DeliveredAtStop.checkVersion(data);
         boolean isOldJournal = FormatOneJournal.isIn(journal);
         // Damaged metadata does not tell its format, but the journal beside it does.

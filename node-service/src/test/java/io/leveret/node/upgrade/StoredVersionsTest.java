@@ -53,6 +53,7 @@ class StoredVersionsTest {
         });
         FileTree.delete(stopped.resolve("format-1"));
         Files.write(stopped.resolve("metadata/force-boot-report"), sealed(1, 0));
+        Files.write(Files.createDirectories(stopped.resolve("set-aside/1")).resolve("queue"), sealed(1, 0, 0, 0, 0, 0));
     }
 
     @BeforeEach
@@ -81,7 +82,15 @@ class StoredVersionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"identity, 0", "roster, 0", "delivered, 0", "force-boot-report, 0", "snapshot\\.[0-9_]+, 4"})
+    @CsvSource({
+        "identity, 0",
+        "roster, 0",
+        "delivered, 0",
+        "force-boot-report, 0",
+        "progress, 0",
+        "queue, 0",
+        "snapshot\\.[0-9_]+, 4"
+    })
     void aSmallFile(String name, int versionAt) throws IOException {
         Path file = newest(name);
         byte[] bytes = Files.readAllBytes(file);

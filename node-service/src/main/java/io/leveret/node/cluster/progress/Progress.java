@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.metadata.AppliedEntry;
 import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ public record Progress(Mark own, Map<NodeName, Mark> peers, List<AppliedEntry> u
                     .map(Progress::decode)
                     .orElse(NONE);
         } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(file(data), e);
             LOG.warn("the file progress in {} cannot be read: {}", MetadataFolder.in(data), e.getMessage());
             return NONE;
         }
@@ -48,7 +50,7 @@ public record Progress(Mark own, Map<NodeName, Mark> peers, List<AppliedEntry> u
     private static Progress decode(RecordReader in) {
         int version = in.getByte();
         if (version != VERSION) {
-            throw new CodecException("version " + version);
+            throw CodecException.unknown("version", version);
         }
         Mark own = Mark.read(in);
         Map<NodeName, Mark> peers = new HashMap<>();
