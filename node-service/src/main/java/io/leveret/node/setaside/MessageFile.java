@@ -4,7 +4,6 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.setaside.SetAside.Kept;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,6 +30,7 @@ final class MessageFile implements AutoCloseable {
     private byte[] window = new byte[0];
     private long windowStart;
     private long offset;
+    private long deadlineMillis;
     private int gaps;
 
     MessageFile(Path path, long offset) throws IOException {
@@ -39,14 +39,14 @@ final class MessageFile implements AutoCloseable {
         this.offset = offset;
     }
 
-    static void append(DataOutputStream out, Kept kept) throws IOException {
+    static void append(DataOutputStream out, Message message, long deadlineMillis) throws IOException {
         RecordWriter record = new RecordWriter();
-        record.putFixedLong(kept.deadlineMillis());
-        record.putFlag(kept.message().isPersistent());
-        record.putText(kept.message().exchange());
-        record.putText(kept.message().routingKey());
-        record.putBytes(kept.message().header());
-        record.putBytes(kept.message().body());
+        record.putFixedLong(deadlineMillis);
+        record.putFlag(message.isPersistent());
+        record.putText(message.exchange());
+        record.putText(message.routingKey());
+        record.putBytes(message.header());
+        record.putBytes(message.body());
         byte[] sealed = record.sealed();
         out.writeInt(sealed.length);
         out.write(sealed);
@@ -54,9 +54,9 @@ final class MessageFile implements AutoCloseable {
 
     /** The next intact message; null after the last. */
     @Nullable
-    Kept next() throws IOException {
+    Message next() throws IOException {
         for (long at = offset; at < size; at++) {
-            Kept found = at + HEAD_BYTES <= size ? messageAt(at) : null;
+            Message found = at + HEAD_BYTES <= size ? messageAt(at) : null;
             if (found != null) {
                 return found;
             }
@@ -67,7 +67,7 @@ final class MessageFile implements AutoCloseable {
     }
 
     /** Moves the offset behind the message, if one begins here. */
-    private @Nullable Kept messageAt(long at) throws IOException {
+    private @Nullable Message messageAt(long at) throws IOException {
         ByteBuffer head = ByteBuffer.wrap(read(at, HEAD_BYTES));
         int length = head.getInt();
         long deadline = head.getLong();
@@ -82,7 +82,8 @@ final class MessageFile implements AutoCloseable {
             boolean isPersistent = in.getFlag();
             Message message = new Message(in.getText(), in.getText(), in.getBytes(), in.getBytes(), isPersistent);
             offset = at + Integer.BYTES + length;
-            return new Kept(message, deadline);
+            deadlineMillis = deadline;
+            return message;
         } catch (CodecException e) {
             return null;
         }
@@ -105,6 +106,11 @@ final class MessageFile implements AutoCloseable {
         file.seek(at);
         file.readFully(bytes);
         return bytes;
+    }
+
+    /** That of the last message. */
+    long deadlineMillis() {
+        return deadlineMillis;
     }
 
     /** Where the next message is expected. */

@@ -115,7 +115,7 @@ public final class SetAside {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file));
             for (List<Kept> page = source.next(); !page.isEmpty(); page = source.next()) {
                 for (Kept each : page) {
-                    MessageFile.append(out, each);
+                    MessageFile.append(out, each.message(), each.deadlineMillis());
                     messages++;
                     bytes += each.message().body().length;
                 }
@@ -196,9 +196,9 @@ public final class SetAside {
         long messages = 0;
         long bytes = 0;
         try (MessageFile file = new MessageFile(messagesOf(id), 0)) {
-            for (Kept each = file.next(); each != null; each = file.next()) {
+            for (Message each = file.next(); each != null; each = file.next()) {
                 messages++;
-                bytes += each.message().body().length;
+                bytes += each.body().length;
             }
             return new SetAsideQueue(id, null, messages + file.gaps(), bytes, 0, reason);
         }
@@ -225,11 +225,11 @@ public final class SetAside {
         long end = from.offset();
         try (MessageFile file = new MessageFile(messagesOf(queue.id()), end)) {
             while (messages.size() < PAGE_MESSAGES) {
-                Kept next = file.next();
+                Message next = file.next();
                 if (next == null || (!messages.isEmpty() && file.offset() - from.offset() > PAGE_BYTES)) {
                     break;
                 }
-                messages.add(next);
+                messages.add(new Kept(next, file.deadlineMillis()));
                 end = file.offset();
             }
         }
