@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.MessageProperties;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -93,10 +95,17 @@ class ScriptsIT {
             channel.queueDeclare("unsynced", false, false, false, null);
             channel.confirmSelect();
             channel.basicPublish("", "unsynced", null, "clover".getBytes(StandardCharsets.UTF_8));
+            channel.queueDeclare("alone", true, false, false, null);
+            channel.basicPublish(
+                    "", "alone", MessageProperties.PERSISTENT_BASIC, "hay".getBytes(StandardCharsets.UTF_8));
             channel.waitForConfirmsOrDie();
-            shell("bin/leveretctl set_policy ha . '{\"ha-mode\":\"all\"}'");
+            shell("bin/leveretctl set_policy ha '^(?!alone)' '{\"ha-mode\":\"all\"}'");
         }
-        assertThat(shell("bin/leveret remove rabbit1")).contains("rabbit1 has left");
+        String removed = shell("bin/leveret remove rabbit1");
+        assertThat(removed).contains("rabbit1 has left", "Set aside 1 message of queue 'alone'");
+        shell(removed.lines()
+                .filter(line -> line.matches("  (mkdir|bin/leveretctl) .*"))
+                .collect(Collectors.joining("\n")));
 
         assertThat(data.resolve("rabbit1")).doesNotExist();
         assertThat(shell("bin/leveretctl cluster_status"))
@@ -105,6 +114,7 @@ class ScriptsIT {
                 .doesNotContain("Node: rabbit1@");
         assertThat(shell("bin/leveretctl peek shop:orders 1")).contains("carrots");
         assertThat(shell("bin/leveretctl peek unsynced 1")).contains("clover");
+        assertThat(shell("bin/leveretctl peek alone 1")).contains("hay");
         assertThat(shell("curl -fsS -u guest:guest 127.0.0.1:15672/api/nodes")).contains("rabbit4@localhost");
 
         shell("bin/leveret kill rabbit4");
