@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.discovery;
 
+import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.runtime.FaultHandler;
@@ -38,7 +39,8 @@ public final class RosterKeeper implements AutoCloseable {
         this.listener = listener;
         worker = Worker.start("roster", this::step, faults);
         MetadataListener changes = (delta, image) -> {
-            if (delta.isReload() || !delta.nodes().isEmpty()) {
+            // A node tells a new address before it is up, and needs its links by then.
+            if (delta.isReload() || !delta.nodes().isEmpty() || delta.equals(ClusterDelta.NONE)) {
                 worker.ring();
             }
         };

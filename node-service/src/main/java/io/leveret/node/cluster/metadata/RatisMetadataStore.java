@@ -277,8 +277,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             if (own != null && own.boot() == identity.boot() && !next.isMember(own.name())) {
                 removal.forgottenItself();
             }
+            boolean hasChanged =
+                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
             image = next;
-            if (!delta.equals(ClusterDelta.NONE)) {
+            if (hasChanged) {
                 listeners.forEach(each -> each.changed(delta, next));
             }
             String author = before.equals(next.definitions()) ? null : proposer.author(op);
