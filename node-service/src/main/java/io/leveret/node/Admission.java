@@ -96,8 +96,10 @@ final class Admission {
                     .filter(each -> each.state() == PeerOpinion.State.SERVING)
                     .findAny();
             if (serving.isEmpty()) {
-                entry.pause(List.of("a majority of " + names(other) + ", which count this node as a member. If that"
-                        + " cluster is gone for good, force_boot lets this node go on with its own data"));
+                entry.pause(
+                        List.of(
+                                "a majority of " + names(other) + ", which count this node as a member. If that"
+                                        + " cluster is gone for good, stop_app, force_boot and start_app let this node go on with its own"));
                 continue;
             }
             if (serving.get().isMember()) {
@@ -260,7 +262,7 @@ final class Admission {
                         .ask(control)
                         .handle((answer, failure) -> failure == null ? answer.cluster() : Optional.<Roster>empty())
                         .join();
-        if (other.isPresent() && entry.claims().add(own, other.get())) {
+        if (other.isPresent() && entry.claims().add(own, other.get(), node)) {
             return true;
         }
         if (strangers.add(node)) {

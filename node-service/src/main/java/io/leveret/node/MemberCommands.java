@@ -88,7 +88,11 @@ final class MemberCommands implements MemberControl {
     /** See {@link NodeControl#forceBoot}. */
     void forceBoot() {
         host.whileStopped(() -> {
-            force(Set.of());
+            Optional<Roster> own = entry.stored();
+            // It waits only for the cluster that claims it. Its own may have other nodes, so it is not forced.
+            if (own.isEmpty() || !entry.claims().reject(own.get())) {
+                force(Set.of());
+            }
             return true;
         });
     }
@@ -102,10 +106,7 @@ final class MemberCommands implements MemberControl {
             throw new IOException(serving.get(0).node()
                     + " serves this cluster, which a forced start would split. Start this node with start_app");
         }
-        ownData.change(() -> {
-            ForceBoot.prepare(folder.metadata(), forgotten);
-            entry.claims().reject(roster);
-        });
+        ownData.change(() -> ForceBoot.prepare(folder.metadata(), forgotten));
     }
 
     @Override

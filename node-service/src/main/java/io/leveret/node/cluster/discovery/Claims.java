@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.discovery;
 
+import io.leveret.model.NodeName;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,12 +28,13 @@ public final class Claims {
     }
 
     /**
-     * Whether the own cluster must give way, because it has only members of the other one, and not all of them. That cannot
-     * hold both ways, so two clusters never give way to each other. Pure.
+     * Whether the own cluster must give way: it has only members of the other one, and not the node that has called. That cannot
+     * hold both ways. Nor can a member that is started on an old data folder make its cluster give way.
      */
-    public static boolean mustYield(Roster own, Roster other) {
+    static boolean mustYield(Roster own, Roster other, NodeName caller) {
         return !own.clusterId().equals(other.clusterId())
-                && own.members().size() < other.members().size()
+                && other.has(caller)
+                && !own.has(caller)
                 && own.members().stream().allMatch(each -> other.has(each.name()));
     }
 
@@ -46,21 +48,22 @@ public final class Claims {
     }
 
     /** Notes a claim, unless an operator has taken this node out of that cluster. @return whether it is noted */
-    public synchronized boolean add(Roster own, Roster other) throws IOException {
-        if (hasLeft(other.clusterId()) || !mustYield(own, other)) {
+    public synchronized boolean add(Roster own, Roster other, NodeName caller) throws IOException {
+        if (hasLeft(other.clusterId()) || !mustYield(own, other, caller)) {
             return false;
         }
         new RosterFile(data, name(own)).write(other);
         return true;
     }
 
-    /** An operator wants the own cluster to go on, whatever the other one says. */
-    public synchronized void reject(Roster own) throws IOException {
+    /** An operator wants the own cluster to go on, whatever the other one says. @return whether there was a claim */
+    public synchronized boolean reject(Roster own) throws IOException {
         Optional<Roster> other = against(own);
         if (other.isPresent()) {
             noteLeft(other.get().clusterId(), true);
             remove(own);
         }
+        return other.isPresent();
     }
 
     public synchronized void remove(Roster own) throws IOException {

@@ -1,0 +1,34 @@
+package io.leveret.node.cluster.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import org.junit.jupiter.api.Test;
+
+class ClaimsTest {
+    private static boolean mustYield(String own, String other, String caller) {
+        return Claims.mustYield(roster("own", own), roster("other", other), new NodeName(caller));
+    }
+
+    private static Roster roster(String id, String names) {
+        return new Roster(
+                id,
+                names.chars()
+                        .mapToObj(each -> MemberAddress.parse((char) each + "=host"))
+                        .toList());
+    }
+
+    @Test
+    void nodesThatLostTheirDisksGiveWayToTheirFormerPeers() {
+        assertThat(mustYield("a", "abc", "b")).isTrue();
+        assertThat(mustYield("ab", "abc", "c")).isTrue();
+    }
+
+    @Test
+    void aClusterDoesNotGiveWayToTheOldFolderOfAMemberNorWithMembersOfItsOwn() {
+        assertThat(mustYield("abc", "abcde", "c")).isFalse();
+        assertThat(mustYield("abc", "abc", "c")).isFalse();
+        assertThat(mustYield("ax", "abc", "b")).isFalse();
+    }
+}
