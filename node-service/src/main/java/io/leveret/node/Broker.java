@@ -31,6 +31,7 @@ import io.leveret.node.cluster.progress.ProgressExchange;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.control.ControlScope;
 import io.leveret.node.control.FollowedCluster;
+import io.leveret.node.control.Greetings;
 import io.leveret.node.control.StartDefinitions;
 import io.leveret.node.federation.Federation;
 import io.leveret.node.journal.FileJournal;
@@ -95,6 +96,7 @@ final class Broker {
     private static final long DISK_LOW_BYTES = 1L << 30;
 
     private static final Duration MOVE_WITHIN = Duration.ofSeconds(15);
+    private static final Duration MARKS_WITHIN = Duration.ofSeconds(5);
     private static final Duration CLIENTS_GONE_WITHIN = Duration.ofSeconds(3);
     private static final String PAUSED = "this node is paused: it has no majority of the cluster";
     private static final String DISK_HANGS = "this node is suspended: its disk does not answer";
@@ -399,7 +401,8 @@ final class Broker {
     /** In place of {@link #start}: see {@link Departure#run}. The caller closes this broker with {@link #abandon}. */
     Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
-        return new Departure(store, replicas, abandoned).run(() -> startReplicas(meetCluster()), within);
+        return new Departure(store, replicas, new Greetings(config.secret(), clock, randomness), abandoned)
+                .run(() -> startReplicas(meetCluster()), within);
     }
 
     /** Does much of what {@link #start} does, and serves no client. */
@@ -455,18 +458,24 @@ final class Broker {
 
     /** Stops as planned: it closes client connections, hands over leaders, and records that this node left. */
     void stop() throws InterruptedException {
+        if (abandoned.isDone()) {
+            opened.close();
+            return;
+        }
         connections().refuseForGood(STOPPING);
         // A client that does not answer must not delay the handover of leaders.
         waitFor(connections().closeAll(STOPPING), CLIENTS_GONE_WITHIN, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSync());
         waitFor(replicas.endDeliveries(), CLIENTS_GONE_WITHIN, "some queues did not end their deliveries");
+        // The others end their links to a node that has left.
+        waitFor(progress.lastRound(), MARKS_WITHIN, "the progress of the other nodes was not stored");
         if (store.hasMajority()) {
             waitFor(
                     replicas.stop(MOVE_WITHIN.toNanos()),
                     MOVE_WITHIN.multipliedBy(2),
                     "some leaders were not handed over");
         }
-        waitFor(progress.lastRound(), MOVE_WITHIN, "the progress of the other nodes was not stored");
+
         replicas.deliveredAtStop().storeIn(data.path());
         opened.close();
     }

@@ -72,7 +72,7 @@ final class ClosedFolder {
      */
     List<SetAsideQueue> reset(MemberControl.Reset how, StoredMetadata before) throws IOException {
         List<SetAsideQueue> saved = how == MemberControl.Reset.SAVING
-                ? save(stored().plus(before), true, "this node was reset, and no other node may have them")
+                ? save(stored().plus(before), true, "this node was reset, and they may exist nowhere else")
                 : List.of();
         entry.leave();
         data.reset(new SecureRandomness(), clock);

@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -7,6 +8,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.RatisMetadataStore;
 import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.control.Greetings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,10 +42,12 @@ final class Departure {
 
     private final RatisMetadataStore store;
     private final LocalReplicas replicas;
+    private final Greetings peers;
     private final NodeName self;
     private final CompletableFuture<Object> ended;
     private String obstacle = "it cannot reach a majority of the nodes. Start them";
     private List<QueueName> unmirrored = List.of();
+    private CompletableFuture<Boolean> asking = CompletableFuture.completedFuture(true);
 
     /** Starts the parts of a broker that other nodes see. */
     @FunctionalInterface
@@ -52,7 +56,8 @@ final class Departure {
     }
 
     /** @param ended ends all waiting when it fails, also that of the start */
-    Departure(RatisMetadataStore store, LocalReplicas replicas, CompletableFuture<Object> ended) {
+    Departure(RatisMetadataStore store, LocalReplicas replicas, Greetings peers, CompletableFuture<Object> ended) {
+        this.peers = peers;
         this.store = store;
         this.replicas = replicas;
         this.self = store.localNode();
@@ -140,12 +145,33 @@ final class Departure {
         List<QueueName> needing = store.cluster().queuesNeeding(self);
         if (!needing.isEmpty()) {
             needing.forEach(replicas::synchronise);
+            askLeadersToSynchronise(needing);
             obstacle = "no other running node has all messages of "
                     + needing.stream().limit(NAMED_MAX).toList()
                     + (needing.size() > NAMED_MAX ? " and " + (needing.size() - NAMED_MAX) + " more" : "")
                     + ". Start the nodes of the mirrors, or let the policy ask for a mirror on another node";
         }
         return needing.isEmpty();
+    }
+
+    /** A replica that was merged counts as needed until it is in sync, and its leader is elsewhere. One request at a time. */
+    private void askLeadersToSynchronise(List<QueueName> queues) {
+        if (!asking.isDone()) {
+            return;
+        }
+        ClusterImage image = store.cluster();
+        for (QueueName each : queues) {
+            QueuePlacement queue = image.placement(each);
+            NodeName leader = queue == null ? null : queue.leader();
+            MemberAddress address = leader == null || leader.equals(self)
+                    ? null
+                    : image.addresses().get(leader);
+            if (address != null) {
+                asking = asking.thenCompose(done -> ended.isDone()
+                        ? CompletableFuture.completedFuture(false)
+                        : peers.synchronise(address.control(), each));
+            }
+        }
     }
 
     private boolean doesMajorityRemain() {

@@ -8,6 +8,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.Map.entry;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.leveret.node.journal.Journal;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -229,6 +230,21 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .areAssignableTo(Thread.class)
                 .check(classes);
+    }
+
+    /** These classes act on the verdicts of Retention. */
+    @Test
+    void nothingElseDeletesAReplicaOrADataFolder() {
+        Set<String> callers = new java.util.TreeSet<>();
+        classes.forEach(each -> each.getMethodCallsFromSelf().stream()
+                .filter(call ->
+                        (call.getName().equals("drop") && call.getTargetOwner().isAssignableTo(Journal.class))
+                                || (call.getName().equals("reset")
+                                        && call.getTargetOwner().isEquivalentTo(DataFolder.class)))
+                .filter(call -> !each.getPackageName().equals(ROOT + "journal"))
+                .forEach(call -> callers.add(each.getSimpleName())));
+        org.junit.jupiter.api.Assertions.assertEquals(
+                Set.of("AssignedReplicas", "ClosedFolder", "ReplicaDisk", "StoredReplicas"), callers);
     }
 
     @Test

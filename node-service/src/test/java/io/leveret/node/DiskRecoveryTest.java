@@ -68,17 +68,17 @@ class DiskRecoveryTest extends WholeNodesTest {
                 channel.basicGet("ha.orders", true);
             }
         }
+        a.fill("unsynced");
         b.process.stopBroker();
         FileTree.delete(b.data());
         Files.move(volume, b.data());
         b.process.startBroker();
 
         awaitCount(a, "plain", MESSAGES);
-        awaitCount(a, "unsynced", MESSAGES);
+        awaitCount(a, "unsynced", 2 * MESSAGES);
         await().until(() -> placement(a, "ha.orders").inSync().size() == 3);
         awaitCount(a, "ha.orders", MESSAGES - 50);
         a.expectAll("plain");
-        a.expectAll("unsynced");
         assertThat(setAside(b)).containsExactly("deleted 200");
         a.awaitStatus("\"name\":\"deleted\",\"messages\":200");
 
@@ -89,6 +89,11 @@ class DiskRecoveryTest extends WholeNodesTest {
         awaitCount(a, "deleted", MESSAGES);
         a.expectAll("deleted");
         assertThat(setAside(b)).isEmpty();
+
+        // Its replica of the queue with manual synchronisation is merged, but not in sync.
+        b.process.stopBroker();
+        assertThat(b.process.member().reset(Reset.SAVING).deleted()).doesNotContain(QueueName.of("/", "unsynced"));
+        a.expectAll("unsynced");
     }
 
     @Test
@@ -108,6 +113,28 @@ class DiskRecoveryTest extends WholeNodesTest {
         awaitCount(a, "ha.orders", MESSAGES);
         assertThat(setAside(a)).containsExactly("ha.orders 200");
         assertThat(a.data().resolve("set-aside")).isDirectoryContaining("glob:**/definitions-*.json");
+    }
+
+    @Test
+    void aNodeWaitsForAClusterThatClaimsItUntilAnOperatorDecides() throws Exception {
+        a = new Node("a", Map.of());
+        b = new Node("b", Map.of("LEVERET_JOIN", a.address.control()));
+        atOnce(NodeProcess::startBroker, a, b);
+        a.kill();
+        FileTree.delete(a.data());
+        a.revived().server.close();
+        a.process.startBroker();
+        a.fill("own");
+
+        a.listen();
+        a.awaitStatus("starting", "a majority of [a, b], which count this node as a member");
+        a.process.stopBroker();
+        a.process.forceBoot();
+        try (LoggedLines log = new LoggedLines()) {
+            a.process.startBroker();
+            log.await("b counts this node as a member, but this node serves another cluster");
+        }
+        a.expectAll("own");
     }
 
     @Test

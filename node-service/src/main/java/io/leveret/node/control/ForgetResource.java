@@ -104,7 +104,7 @@ final class ForgetResource {
                     + " is not forgotten, because confirmed messages could go missing from "
                     + copies.stream().limit(NAMED_MAX).map(OnlyCopy::queue).toList()
                     + (copies.size() > NAMED_MAX ? " and " + (copies.size() - NAMED_MAX) + " more" : "")
-                    + ". --dry-run lists all such queues. Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node --force "
+                    + ". Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node --force "
                     + node + "'");
         }
     }

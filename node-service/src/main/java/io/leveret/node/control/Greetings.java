@@ -2,7 +2,9 @@ package io.leveret.node.control;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.QueueAction;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.Standing;
@@ -13,6 +15,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Asks other nodes which cluster they belong to. Any thread. */
+/** The requests of a node that enters or leaves a cluster to the other nodes. Any thread. */
 public final class Greetings {
     static final String PATH = "node/process/cluster";
     /** A node that is frozen must not hold up the answers of the others for long. */
@@ -104,6 +107,16 @@ public final class Greetings {
                                 ? Json.convert(Json.parse(answer.body()), PeerOpinion.class)
                                 : PeerOpinion.none(clusterId)))
                 .exceptionally(failure -> Optional.empty());
+    }
+
+    /** As sync_queue on that node. Completes within some seconds, and never fails. */
+    public CompletableFuture<Boolean> synchronise(String control, QueueName queue) {
+        String path = PeerControl.path("queues", queue.vhost().value(), queue.value(), "actions");
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(
+                        address -> peers.ask(address, "POST", path, Json.bytes(Map.of("action", QueueAction.SYNC))))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .handle((answer, failure) -> failure == null);
     }
 
     private static String question(String about, MemberAddress self, String clusterId) {

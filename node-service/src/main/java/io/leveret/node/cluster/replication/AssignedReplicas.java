@@ -49,7 +49,9 @@ final class AssignedReplicas {
     void open(Map<Long, ReplicaState> found, ClusterImage image) {
         recovered.putAll(found);
         reload(image);
-        recovered.keySet().forEach(context.journal::drop);
+        for (long generation : recovered.keySet()) {
+            context.journal.drop(generation);
+        }
         recovered.clear();
     }
 
