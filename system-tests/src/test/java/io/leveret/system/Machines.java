@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The processes and the network of three nodes, which an operator and a {@link Mishap} change at the same time. It writes
@@ -143,11 +145,17 @@ final class Machines implements AutoCloseable {
         return wanted.contains(node) && !crashed.contains(node) && !cluster.isRunning(node);
     }
 
-    /** The end of the node's log. */
+    /** Why the node's last process has ended: its errors, and its last line. */
     String lastWords(int node) throws IOException {
-        List<String> lines =
-                Files.readAllLines(cluster.folder().resolve("rabbit" + node + ".log"), StandardCharsets.ISO_8859_1);
-        return String.join("\n", lines.subList(Math.max(0, lines.size() - 5), lines.size()));
+        String log = Files.readString(cluster.folder().resolve("rabbit" + node + ".log"), StandardCharsets.ISO_8859_1);
+        List<String> lines = log.substring(Math.max(0, log.lastIndexOf("starting " + Cluster.name(node))))
+                .lines()
+                .filter(each -> !each.startsWith("\t"))
+                .toList();
+        return Stream.concat(
+                        lines.stream().filter(each -> each.contains(" ERROR ")),
+                        lines.stream().skip(Math.max(0, lines.size() - 1)))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Copies the data folder as it is at one instant. */

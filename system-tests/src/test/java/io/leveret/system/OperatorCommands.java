@@ -102,7 +102,7 @@ final class OperatorCommands {
 
     /** A running node ends when it learns that it is no member. */
     private void startIfEndedAsForgotten() throws Exception {
-        if (machines.hasEndedByItself(node) && machines.lastWords(node).contains("forgotten")) {
+        if (machines.hasEndedByItself(node) && machines.lastWords(node).contains("has forgotten this node")) {
             machines.says("rabbit" + node + " has ended, because it is forgotten");
             machines.start(node, machines.isWithoutSettings(node));
         }

@@ -48,6 +48,7 @@ final class OperatorRound {
     /** Returns the problems, one sentence each. */
     List<String> run() throws Exception {
         List<String> problems = new ArrayList<>();
+        machines.says("the round begins");
         watch.start();
         try {
             prepare();
@@ -58,6 +59,7 @@ final class OperatorRound {
             } finally {
                 problems.addAll(scene.losses().problems());
             }
+            machines.says("all messages have come");
             compareDefinitions();
             clear();
         } catch (AssertionError | IOException e) {
