@@ -1,5 +1,6 @@
 # Three nodes, an admin, and HAProxy in front of the nodes: `docker compose up -d`. See docs/containers.md.
-# AMQP is on port 5672, and the pages are on 15672. The ports between the nodes are not published.
+# AMQP is on port 5672, and the pages are on 15672. 5673 and 5674 reach node2 and node3 without HAProxy.
+# The ports between the nodes are not published.
 x-node: &node
   extends: { file: deploy/compose/node.yml, service: node }
   depends_on:
@@ -12,14 +13,20 @@ x-after-nodes: &after-nodes
     node3: { condition: service_healthy }
 
 services:
-  # Builds the image, stores the secret of the cluster, and ends.
+  # Builds the image, stores the secret of the cluster, takes over volumes of release 0.1.0, and ends.
   secret:
     build: .
     pull_policy: never
     image: leveret
-    command: make-secret /var/lib/leveret-secret/secret
+    user: root
+    command: prepare-volumes /var/lib/leveret-secret/secret /volumes
     environment: [LEVERET_SECRET]
-    volumes: ["secret:/var/lib/leveret-secret"]
+    volumes:
+      - secret:/var/lib/leveret-secret
+      - node1:/volumes/node1
+      - node2:/volumes/node2
+      - node3:/volumes/node3
+      - admin:/volumes/admin
     tmpfs: [/var/lib/rabbitmq]
     network_mode: none
 
@@ -33,11 +40,13 @@ services:
     hostname: node2
     environment: { LEVERET_NODE_NAME: rabbit@node2, LEVERET_CLUSTER_INTERFACE: node2 }
     volumes: ["node2:/var/lib/rabbitmq"]
+    ports: ["5673:5672"]
   node3:
     <<: *node
     hostname: node3
     environment: { LEVERET_NODE_NAME: rabbit@node3, LEVERET_CLUSTER_INTERFACE: node3 }
     volumes: ["node3:/var/lib/rabbitmq"]
+    ports: ["5674:5672"]
 
   admin:
     <<: *after-nodes
