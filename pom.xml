@@ -255,12 +255,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only ContainersIT and DebianIT, which no other build runs: docs/containers.md. -->
+      <!-- Only ContainersIT, DebianIT and FirstVolumesIT, which no other build runs: docs/containers.md. -->
       <id>containers</id>
       <properties>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>ContainersIT,DebianIT</it.test>
+        <it.test>ContainersIT,DebianIT,FirstVolumesIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
@@ -306,12 +306,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only UpgradeIT, which no other build runs: docs/upgrading.md. -->
+      <!-- Only the upgrades from earlier releases: docs/upgrading.md. -->
       <id>upgrade</id>
       <properties>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>UpgradeIT</it.test>
+        <it.test>UpgradeIT,FirstReleaseIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>

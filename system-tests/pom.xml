@@ -69,6 +69,7 @@
             <!-- The profile "containers" runs these. -->
             <exclude>**/ContainersIT.java</exclude>
             <exclude>**/DebianIT.java</exclude>
+            <exclude>**/FirstVolumesIT.java</exclude>
             <!-- The profile "incident" runs it. -->
             <exclude>**/IncidentPagesIT.java</exclude>
             <!-- The profile "tools" runs these. -->
@@ -78,8 +79,6 @@
             <exclude>**/MoveIT.java</exclude>
             <!-- The profile "gallery" runs it. -->
             <exclude>**/GalleryIT.java</exclude>
-            <!-- The profile "upgrade" runs it. -->
-            <exclude>**/UpgradeIT.java</exclude>
             <!-- The profile "members" runs it. -->
             <exclude>**/MembersIT.java</exclude>
             <!-- The profile "scripts" runs it. -->

@@ -2,6 +2,8 @@ package io.leveret.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Connection;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,12 @@ class ComposeIT {
             project.publish();
             project.awaitMirrors(2);
             engine.tell("published");
+            for (int port : List.of(5673, 5674)) {
+                try (Connection direct = Cluster.connectTo(engine.address(), port)) {
+                    assertThat(direct.createChannel().messageCount(ComposeProject.QUEUE))
+                            .isEqualTo(ComposeProject.MESSAGES);
+                }
+            }
             killTheLeader(project);
             replaceAll(project);
             assertThat(engine.docker(

@@ -53,9 +53,13 @@ final class ComposeProject implements AutoCloseable {
     }
 
     String compose(String... words) throws Exception {
+        return compose(Map.of(), words);
+    }
+
+    String compose(Map<String, String> environment, String... words) throws Exception {
         List<String> all = new ArrayList<>(command);
         all.addAll(List.of(words));
-        return engine.run(Map.of(), all.toArray(String[]::new));
+        return engine.run(environment, all.toArray(String[]::new));
     }
 
     String container(String service) throws Exception {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A release that CHANGELOG.md names. */
@@ -14,11 +14,23 @@ record Release(String version, String commit) {
     private static final Pattern HEADING = Pattern.compile("(?m)^## (\\d\\S*) \\(commit ([0-9a-f]+)\\)$");
 
     static Release last() throws IOException {
-        Matcher heading = HEADING.matcher(Files.readString(BrokerCluster.HOME.resolve("CHANGELOG.md")));
-        assertThat(heading.find())
-                .as("CHANGELOG.md has a heading like %s", HEADING)
-                .isTrue();
-        return new Release(heading.group(1), heading.group(2));
+        return all().get(0);
+    }
+
+    static Release of(String version) throws IOException {
+        return all().stream()
+                .filter(each -> each.version.equals(version))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static List<Release> all() throws IOException {
+        List<Release> all = HEADING.matcher(Files.readString(BrokerCluster.HOME.resolve("CHANGELOG.md")))
+                .results()
+                .map(heading -> new Release(heading.group(1), heading.group(2)))
+                .toList();
+        assertThat(all).as("CHANGELOG.md has a heading like %s", HEADING).isNotEmpty();
+        return all;
     }
 
     /** The files of the commit with their packaged programs. They are built once, and stay until {@code mvn clean}. */

@@ -15,15 +15,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a cluster from the last release to this checkout, node by node and under load. The profile {@code upgrade} runs it. */
+/** Upgrades a cluster from the last release to this checkout, node by node and under load. */
 class UpgradeIT {
     private static final Path PRESENT = BrokerCluster.HOME;
     private static final int NODES = 3;
     private static final int KEPT_MESSAGES = 100;
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
-
-    /** A flag that the last release lacks. */
-    private static final String NEW_FLAG = "queue_backup";
 
     private final History history = new History();
 
@@ -54,6 +51,10 @@ class UpgradeIT {
 
     @Test
     void nodesGoForthAndBackUnderLoadAndNothingIsLost() throws Exception {
+        StoredState state = StoredState.in(cluster);
+        Answers answers = new Answers(cluster);
+        List<String> formerFlags = flags(former, 1, "enabled");
+        assertThat(formerFlags).contains("queue_backup");
         long start = System.nanoTime();
         try (Workload load = new Workload(cluster, NODES, BUSY, history)) {
             work();
@@ -62,18 +63,16 @@ class UpgradeIT {
             // A new mirror takes over from an old leader, and reads a journal that was not closed.
             cluster.kill(2);
             startAs(PRESENT, 2);
-            expectMixed();
-            cluster.stop(3);
-            startAs(PRESENT, 3);
-            await().untilAsserted(() -> assertThat(ctl(PRESENT, 2, "list_feature_flags"))
-                    .contains(NEW_FLAG)
-                    .doesNotContain("disabled"));
-
-            // Release 0.2.0 ignores flags, and reads all formats. A later one must refuse this start.
+            expectMixed(formerFlags);
+            // The way back is open while an old node keeps the new flags off.
             cluster.kill(1);
             startAs(former, 1);
             cluster.stop(1);
             startAs(PRESENT, 1);
+            cluster.stop(3);
+            startAs(PRESENT, 3);
+            await().untilAsserted(
+                            () -> assertThat(flags(PRESENT, 2, "disabled")).isEmpty());
 
             load.stopPublishing();
             await().until(load::isAnswered);
@@ -81,6 +80,8 @@ class UpgradeIT {
         }
         assertThat(history.problems(start)).isEmpty();
         expectKept();
+        answers.expectKept();
+        state.expectWhole();
         System.out.printf(
                 "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
                 history.confirmed(), history.repeated(), kept.size());
@@ -141,14 +142,16 @@ class UpgradeIT {
     }
 
     /** Only node 3 is old. Tools of each release ask a node of the other. */
-    private void expectMixed() throws Exception {
+    private void expectMixed(List<String> formerFlags) throws Exception {
         String status = ctl(PRESENT, 1, "cluster_status");
         System.out.println(status);
-        assertThat(status)
-                .contains("raft: leader", "version: " + Release.last().version(), NEW_FLAG + ", state: disabled");
-        assertThat(cluster.ctl(1, "enable_feature_flag", "all").err())
-                .contains(Cluster.name(3))
-                .doesNotContain(Cluster.name(2));
+        assertThat(status).contains("raft: leader", "version: " + Release.last().version());
+        assertThat(flags(PRESENT, 1, "enabled")).containsExactlyInAnyOrderElementsOf(formerFlags);
+        for (String flag : flags(PRESENT, 1, "disabled")) {
+            assertThat(cluster.ctl(1, "enable_feature_flag", flag).err())
+                    .contains(Cluster.name(3))
+                    .doesNotContain(Cluster.name(2));
+        }
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);
@@ -163,6 +166,14 @@ class UpgradeIT {
         for (String list : List.of("overview", "nodes", "queues", "channels", "definitions", "feature-flags")) {
             assertThat(cluster.get("/api/" + list).size()).as(list).isPositive();
         }
+    }
+
+    private List<String> flags(Path release, int node, String state) throws Exception {
+        return ctl(release, node, "list_feature_flags")
+                .lines()
+                .filter(line -> line.endsWith("\t" + state))
+                .map(line -> line.split("\t")[0])
+                .toList();
     }
 
     private String ctl(Path release, int node, String... words) throws Exception {
