@@ -52,10 +52,6 @@ final class ClosedFolder {
         this.faults = faults;
     }
 
-    SetAside setAside() {
-        return setAside;
-    }
-
     MetadataSettings metadata() throws IOException {
         return PartSettings.of(config, config.data(), version, null).metadata(config.data());
     }

@@ -20,7 +20,6 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
-import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -151,11 +150,6 @@ final class MemberCommands implements MemberControl {
     public PeerOpinion opinionOf(NodeName asking) {
         Broker running = host.broker();
         return unchecked(() -> admission.opinionOf(asking, running == null ? null : running.store()));
-    }
-
-    @Override
-    public SetAside setAside() {
-        return folder.setAside();
     }
 
     @Override

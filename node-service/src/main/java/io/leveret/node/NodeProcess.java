@@ -315,6 +315,11 @@ final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     @Override
+    public SetAside setAside() {
+        return setAside;
+    }
+
+    @Override
     public MemberControl member() {
         return commands;
     }

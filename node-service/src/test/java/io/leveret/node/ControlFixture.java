@@ -85,6 +85,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     private final NettyPeerTransport transport;
     private final SharedMetadata.Node store;
     private final LocalReplicas replicas;
+    private final SetAside setAside;
     private final AmqpServer amqp;
     private final ControlServer server;
     private final HttpClient http = HttpClient.newHttpClient();
@@ -151,7 +152,8 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 new byte[16],
                 List.of(new VhostName("/")),
                 FirstUser.guest(PasswordHash.of("guest", new byte[4]), PasswordHash.SHA_256)));
-        replicas.sortOut(StoredMetadata.NONE, false, new SetAside(folder, clock));
+        setAside = new SetAside(folder, clock);
+        replicas.sortOut(StoredMetadata.NONE, false, setAside);
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
         amqpPort = amqp.start();
         SerialExecutor loop = loops.next();
@@ -304,6 +306,11 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     @Override
     public void stopBroker() {
         isStopped = true;
+    }
+
+    @Override
+    public SetAside setAside() {
+        return setAside;
     }
 
     @Override

@@ -83,7 +83,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         a.awaitStatus("\"name\":\"deleted\",\"messages\":200");
 
         // The queue is declared again, and the first attempt is interrupted.
-        String id = b.process.member().setAside().list().get(0).id();
+        String id = b.process.setAside().list().get(0).id();
         b.ask("POST", "/node/set-aside/" + id + "/restore", "{}");
         restoreAll(b, id, "{}");
         awaitCount(a, "deleted", MESSAGES);
@@ -233,7 +233,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         assertThat(setAside(a)).as("only discard_set_aside deletes them").containsExactly("null 200");
 
         a.process.startBroker();
-        String id = a.process.member().setAside().list().get(0).id();
+        String id = a.process.setAside().list().get(0).id();
         assertThat(a.ask("POST", "/node/set-aside/" + id + "/restore", "{}").body())
                 .contains("--queue");
         a.ask("PUT", "/queues/%2F/short", "{'durable':true,'arguments':{'x-max-length':5}}");
@@ -326,7 +326,7 @@ class DiskRecoveryTest extends WholeNodesTest {
     }
 
     private static List<String> setAside(Node node) throws IOException {
-        return node.process.member().setAside().list().stream()
+        return node.process.setAside().list().stream()
                 .map(each -> (each.queue() == null ? null : each.queue().name().value()) + " " + each.messages())
                 .toList();
     }

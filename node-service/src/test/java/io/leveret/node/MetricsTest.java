@@ -230,7 +230,7 @@ class MetricsTest {
 
     @Test
     void messagesCountForAsLongAsTheyAreSetAside() throws Exception {
-        SetAside folder = node.member().setAside();
+        SetAside folder = node.setAside();
         var kept = new SetAside.Kept(new Message("", "q", new byte[2], new byte[1], true), Long.MAX_VALUE);
         var pages = List.of(List.of(kept, kept), List.<SetAside.Kept>of()).iterator();
         var added = folder.add("abc", null, "a test", pages::next);

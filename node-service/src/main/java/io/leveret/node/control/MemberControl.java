@@ -7,7 +7,6 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.Standing;
 import io.leveret.node.cluster.progress.PeerOpinion;
-import io.leveret.node.setaside.SetAside;
 import io.leveret.node.setaside.SetAsideQueue;
 import java.util.List;
 import java.util.Optional;
@@ -60,9 +59,6 @@ public interface MemberControl {
      * @throws IllegalStateException as {@link #reset}, or when the other node does not answer
      */
     Optional<Left> join(String control, Reset how);
-
-    /** The messages that this node has set aside. */
-    SetAside setAside();
 
     /**
      * Takes the members and their addresses from another node, for the next start.

@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.node.setaside.SetAside;
 import org.jspecify.annotations.Nullable;
 
 /** The process of a node. It continues while its broker is stopped. Any thread. */
@@ -31,4 +32,7 @@ public interface NodeControl {
 
     /** How this process enters and leaves a cluster. */
     MemberControl member();
+
+    /** The messages that this node has set aside. */
+    SetAside setAside();
 }

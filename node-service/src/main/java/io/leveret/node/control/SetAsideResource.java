@@ -56,21 +56,21 @@ final class SetAsideResource {
     }
 
     private static List<SetAsideView> views(Resources resources) {
-        return onDisk(resources.node().member().setAside()::list).stream()
+        return onDisk(resources.node().setAside()::list).stream()
                 .map(SetAsideResource::view)
                 .toList();
     }
 
     /** Null if the folder cannot be read: a status must answer all the same. */
     static @Nullable SetAsideSummary summary(Resources resources) {
-        List<SetAsideQueue> all = resources.node().member().setAside().glance();
+        List<SetAsideQueue> all = resources.node().setAside().glance();
         return all == null
                 ? null
                 : SetAsideSummary.of(all.stream().map(SetAsideResource::view).toList());
     }
 
     private SetAside folder() {
-        return resources.node().member().setAside();
+        return resources.node().setAside();
     }
 
     private SetAsideQueue find(ControlRequest request) {

@@ -33,6 +33,7 @@ import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -311,6 +312,11 @@ class PeersTest {
 
         @Override
         public void stopBroker() {}
+
+        @Override
+        public SetAside setAside() {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public MemberControl member() {
