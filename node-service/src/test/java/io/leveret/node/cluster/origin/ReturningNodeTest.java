@@ -86,7 +86,8 @@ class ReturningNodeTest {
         try (FileJournal journal = FileJournal.open(data, JournalSettings.small(), new SystemClock(), faults)) {
             journal.recover(new NobodyVisited());
             for (int record = 0; record < 100; record++) {
-                journal.append(1 << 20, 1, 0, ByteBuffer.allocate(10_000));
+                // The type of a paged message, whose content a start does not read.
+                journal.append(1 << 20, 101, 0, ByteBuffer.allocate(10_000));
             }
             // Closing the journal writes the remaining records.
             journal.drop(1 << 20);
