@@ -218,7 +218,8 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
 
     private void warnOfTwoVoters() {
         // A third member that returns as a learner has no vote for a moment.
-        boolean hasTwo = store.voters().size() == 2 && store.cluster().addresses().size() <= 2;
+        boolean hasTwo =
+                store.voters().size() == 2 && store.cluster().addresses().size() <= 2;
         if (hasTwo && !hadTwoVoters) {
             LOG.warn("this cluster has two nodes, so it stops when either does. Add a witness: see docs/two-nodes.md");
         }

@@ -8,6 +8,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FeatureFile;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.progress.Progress;
@@ -292,6 +293,30 @@ class DiskRecoveryTest extends WholeNodesTest {
             step[0] = answer.statusCode() == 200 ? answer.body() : step[0];
             assertThat(answer.body()).contains("\"done\":true");
         });
+    }
+
+    @Test
+    void aNodeThatIsAloneAppliesItsWholeLogBeforeItJudgesItsReplicas() throws Exception {
+        a = new Node("a", Map.of());
+        a.process.startBroker();
+        for (int i = 0; i < 300; i++) {
+            a.store()
+                    .propose(new ClusterCommand.SetDraining(a.address.name(), i % 2 == 0))
+                    .toCompletableFuture()
+                    .get();
+        }
+        a.fill("last");
+        // As after a crash, no snapshot of the metadata has the queue.
+        Path crashed = snapshot(a);
+        a.kill();
+        for (int i = 0; i < 3; i++) {
+            FileTree.delete(a.data());
+            FileSystemUtils.copyRecursively(crashed, a.data());
+            a.revived().process.startBroker();
+            assertThat(setAside(a)).isEmpty();
+            a.expectAll("last");
+            a.kill();
+        }
     }
 
     /** The node is idle, so its files are what a snapshot of its disk would have. */

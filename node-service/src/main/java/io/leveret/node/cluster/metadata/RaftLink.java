@@ -279,6 +279,10 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     /** Completes when this node has applied everything that was agreed before the call. */
     CompletableFuture<RaftClientReply> barrier() {
+        // The only voter would answer at once, while it still applies the log that it has found at its start.
+        if (isLeader() && !isReadyLeader()) {
+            return CompletableFuture.failedFuture(new IOException("the Raft leader has not applied its log yet"));
+        }
         return local(request(self, RaftClientRequest.readRequestType())
                 .setMessage(Message.EMPTY)
                 .build());
