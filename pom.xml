@@ -255,7 +255,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only ContainersIT, DebianIT and FirstVolumesIT, which no other build runs: docs/containers.md. -->
+      <!-- Only ContainersIT, DebianIT and FirstVolumesIT, which no other build runs: docs/install/docker.md. -->
       <id>containers</id>
       <properties>
         <test>none</test>
@@ -285,7 +285,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the slow tests of the HTTP API and of tools: docs/http-api.md. -->
+      <!-- Only the slow tests of the HTTP API and of tools: docs/reference/http-api.md. -->
       <id>tools</id>
       <properties>
         <test>none</test>
@@ -296,7 +296,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only GalleryIT, which no other build runs: docs/gallery.md. -->
+      <!-- Only GalleryIT, which no other build runs: docs/operating/management-ui.md. -->
       <id>gallery</id>
       <properties>
         <test>none</test>
@@ -306,7 +306,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the upgrades from earlier releases: docs/upgrading.md. -->
+      <!-- Only the upgrades from earlier releases: docs/operating/upgrading.md. -->
       <id>upgrade</id>
       <properties>
         <test>none</test>
@@ -316,7 +316,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only MembersIT, which no other build runs: docs/clustering.md. -->
+      <!-- Only MembersIT, which no other build runs: docs/operating/clustering.md. -->
       <id>members</id>
       <properties>
         <test>none</test>

@@ -1,5 +1,5 @@
 @echo off
-rem Runs the command line on Windows: docs/command-line.md.
+rem Runs the command line on Windows: docs/reference/cli.md.
 rem The other launchers leave their name in the shell of the user. This line is expanded before it removes the name there.
 set "LEVERET_CALLED_AS=" & setlocal DisableDelayedExpansion & if not defined LEVERET_CTL_NAME set "LEVERET_CTL_NAME=%LEVERET_CALLED_AS%"
 if not defined LEVERET_CTL_LIB set "LEVERET_CTL_LIB=%~dp0..\..\leveretctl\target"

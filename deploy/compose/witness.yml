@@ -1,4 +1,4 @@
-# Makes the third node a witness, which votes and has no queues: see docs/two-nodes.md. For a new cluster:
+# Makes the third node a witness, which votes and has no queues: see docs/operating/clustering.md. For a new cluster:
 #   docker compose -f docker-compose.yml -f deploy/compose/witness.yml up -d
 services:
   node3:

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>debian</artifactId>
   <packaging>pom</packaging>
-  <description>The package for Debian: docs/debian.md.</description>
+  <description>The package for Debian: docs/install/debian.md.</description>
   <properties>
     <top>${project.basedir}/../..</top>
   </properties>
@@ -76,7 +76,7 @@
                   <mapper><type>perm</type><prefix>/etc/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${top}/docs</src><includes>*.md</includes>
+                  <type>directory</type><src>${top}/docs</src><includes>**/*.md</includes>
                   <mapper><type>perm</type><prefix>/usr/share/doc/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>

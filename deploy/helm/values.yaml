@@ -1,5 +1,5 @@
 # The keys have the names that Bitnami's chart for RabbitMQ has. The notes of a release name every other key that was given.
-# Texts, annotations and lists of Kubernetes objects may contain templates. See docs/kubernetes.md.
+# Texts, annotations and lists of Kubernetes objects may contain templates. See docs/install/kubernetes.md.
 
 global:
   imageRegistry: ""

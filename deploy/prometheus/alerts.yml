@@ -1,4 +1,4 @@
-# Alerts for Leveret. They need /metrics of all nodes, with one job for each cluster: see docs/monitoring.md.
+# Alerts for Leveret. They need /metrics of all nodes, with one job for each cluster: see docs/operating/monitoring.md.
 groups:
   - name: leveret
     rules:
@@ -39,7 +39,7 @@ groups:
           summary: "{{ $labels.instance }} has no majority and refuses clients"
           description: >-
             Start the other nodes or repair the network; the node then goes on by itself. If they are lost for good, see
-            docs/partitions.md.
+            docs/operating/partitions.md.
 
       - alert: LeveretQueuesLeaderless
         expr: max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
@@ -107,7 +107,7 @@ groups:
           summary: "{{ $labels.instance }} has set aside {{ $value }} messages, which no consumer gets"
           description: >-
             "leveretctl list_set_aside" on that node names their queues and the reason. Bring them back with
-            restore_set_aside, or delete them with discard_set_aside: see docs/recovery.md.
+            restore_set_aside, or delete them with discard_set_aside: see docs/operating/recovery.md.
 
       - alert: LeveretReplicasFaulty
         expr: leveret_replicas_faulty > 0
@@ -116,7 +116,7 @@ groups:
         annotations:
           summary: "{{ $value }} replicas on {{ $labels.instance }} are broken or have lost messages"
           description: >-
-            The page of the queue and the log have the reason. Check the disk, and see docs/limits-and-alarms.md.
+            The page of the queue and the log have the reason. Check the disk, and see docs/operating/alarms.md.
 
       - alert: LeveretMemoryAlarm
         expr: rabbitmq_alarms_memory_used_watermark == 1

@@ -29,7 +29,10 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The files of a backup, which docs/backup.md describes. The checksums are written last, and make it complete. */
+/**
+ * The files of a backup, which docs/operating/backup.md describes. The checksums are written last, and make it
+ * complete.
+ */
 final class BackupFolder {
     static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Commands with which a node enters or leaves a cluster: see docs/clustering.md. */
+/** Commands with which a node enters or leaves a cluster: see docs/operating/clustering.md. */
 final class MemberVerbs {
     private static final String GROUP = "Cluster";
     private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";

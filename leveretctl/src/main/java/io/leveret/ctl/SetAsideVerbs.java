@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Commands for the messages that a node has set aside: see docs/recovery.md. */
+/** Commands for the messages that a node has set aside: see docs/operating/recovery.md. */
 final class SetAsideVerbs {
     private static final String GROUP = "Cluster";
     private static final String LIST = "/node/process/set-aside";

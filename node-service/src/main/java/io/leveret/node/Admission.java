@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the peers about the data folder of this node before its Raft log may vote: see docs/recovery.md.
+ * Asks the peers about the data folder of this node before its Raft log may vote: see docs/operating/recovery.md.
  *
  * <pre>
  * another cluster has a claim on this node -> wait until that cluster serves, set everything aside, and join it
@@ -178,7 +178,7 @@ final class Admission {
                 && (opinion.seen().compareTo(own) > 0 || (isServing && !opinion.isVoter()));
         if (isBehind) {
             LOG.warn(
-                    "{} has seen this node further on than its data folder is: the folder was set back to a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer folder had are missing: see docs/recovery.md",
+                    "{} has seen this node further on than its data folder is: the folder was set back to a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer folder had are missing: see docs/operating/recovery.md",
                     peer);
         }
         return isBehind;

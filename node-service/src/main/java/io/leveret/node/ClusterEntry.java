@@ -349,7 +349,7 @@ final class ClusterEntry {
             if (clock.nanoTime() - start >= within.toNanos()) {
                 throw new IllegalStateException(
                         problems.get(0) + ". That node must run, and listen on an address that this"
-                                + " one reaches: see docs/clustering.md");
+                                + " one reaches: see docs/operating/clustering.md");
             }
             pause(problems);
         }
@@ -362,7 +362,7 @@ final class ClusterEntry {
         if (isLoopback(config.clusterInterface())
                 && other.members().stream().noneMatch(each -> isLoopback(each.host()))) {
             throw new IllegalStateException(other.node() + " could not reach this node, which listens on "
-                    + config.clusterInterface() + ". Give it another address: see docs/clustering.md");
+                    + config.clusterInterface() + ". Give it another address: see docs/operating/clustering.md");
         }
     }
 

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows forced starts for one run of a broker: see docs/force-boot.md. Its thread looks once a second:
+ * Follows forced starts for one run of a broker: see docs/operating/recovery.md. Its thread looks once a second:
  *
  * <pre>
  * no majority, and others serve in a newer generation -> {@link #leftBehind} completes
@@ -211,7 +211,7 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
                     || !each.voters().contains(store.localNode().value())) {
                 throw new IOException("force_boot has split the cluster: " + each.node()
                         + " serves without this node."
-                        + " Both keep their data. Run only one of them, and see docs/force-boot.md");
+                        + " Both keep their data. Run only one of them, and see docs/operating/recovery.md");
             }
         }
     }
@@ -221,7 +221,8 @@ final class ForceBootWatch implements MajorityListener, AutoCloseable {
         boolean hasTwo =
                 store.voters().size() == 2 && store.cluster().addresses().size() <= 2;
         if (hasTwo && !hadTwoVoters) {
-            LOG.warn("this cluster has two nodes, so it stops when either does. Add a witness: see docs/two-nodes.md");
+            LOG.warn(
+                    "this cluster has two nodes, so it stops when either does. Add a witness: see docs/operating/clustering.md");
         }
         hadTwoVoters = hasTwo;
     }

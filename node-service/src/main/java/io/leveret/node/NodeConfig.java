@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a node from environment variables. The names are the same in {@code bin/leveret}, in compose files
- * and in containers. {@code docs/configuration.md} describes each.
+ * and in containers. {@code docs/reference/configuration.md} describes each.
  *
  * @param isWitness the node votes, and has neither queues nor clients
  * @param members the nodes that a new node looks for, including itself

@@ -42,12 +42,13 @@ class CitationsTest {
 
     @Test
     void aMissingDocumentOrSectionIsFound() throws IOException {
-        Path page = CHECKOUT.resolve("docs/replication.md");
+        Path page = CHECKOUT.resolve("docs/internals/replication.md");
 
-        assertThat(wrongIn("see README.md and docs/replication.md,\n * \"Publish\n * and confirm\"", page))
+        assertThat(wrongIn("see README.md and docs/internals/replication.md,\n * \"Publish\n * and confirm\"", page))
                 .isEmpty();
         assertThat(wrongIn("see docs/nothing.md", page)).containsExactly("there is no docs/nothing.md");
-        assertThat(wrongIn("see docs/replication.md, \"Nothing\"", page)).hasSize(1);
+        assertThat(wrongIn("see docs/internals/replication.md, \"Nothing\"", page))
+                .hasSize(1);
         assertThat(wrongIn("see README.md §4", page)).hasSize(1);
     }
 

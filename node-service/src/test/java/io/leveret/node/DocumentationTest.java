@@ -32,9 +32,9 @@ class DocumentationTest {
             "BENCHMARKS.md",
             "CONTRIBUTING.md",
             "DECISIONS.md",
-            "docs/control-api.md",
-            "docs/formats.md",
-            "docs/replication.md");
+            "docs/internals/control-api.md",
+            "docs/internals/formats.md",
+            "docs/internals/replication.md");
 
     /** A type in backquotes, optionally with its package and a nested type. */
     private static final Pattern TYPE =
@@ -54,7 +54,8 @@ class DocumentationTest {
             }
         }
 
-        assertThat(found(NAMED, CHECKOUT.resolve("docs/configuration.md"))).isEqualTo(read);
+        assertThat(found(NAMED, CHECKOUT.resolve("docs/reference/configuration.md")))
+                .isEqualTo(read);
     }
 
     @Test
@@ -101,7 +102,7 @@ class DocumentationTest {
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(CHECKOUT);
-                Stream<Path> docs = Files.list(CHECKOUT.resolve("docs"))) {
+                Stream<Path> docs = Files.walk(CHECKOUT.resolve("docs"))) {
             return Stream.concat(top, docs)
                     .filter(each -> each.toString().endsWith(".md"))
                     .toList();

@@ -94,7 +94,7 @@ class MetricsTest {
             absent.addAll(absent("per-object", get("/metrics/per-object")));
             absent.addAll(absent("detailed", get(ALL_FAMILIES)));
         }
-        String page = Files.readString(Path.of("..", "docs/monitoring.md"));
+        String page = Files.readString(Path.of("..", "docs/operating/monitoring.md"));
         List<String> explained = page.substring(page.indexOf("## What is absent"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))

@@ -16,7 +16,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The tables of docs/replication.md must have an entry for each rule, message, record and command, and no others. */
+/**
+ * The tables of docs/internals/replication.md must have an entry for each rule, message, record and command, and no
+ * others.
+ */
 class ReplicationPageTest {
     /** The first cell of a row that names code. */
     private static final Pattern ENTRY = Pattern.compile("^\\| (`[^|]+`) \\|", Pattern.MULTILINE);
@@ -55,7 +58,7 @@ class ReplicationPageTest {
 
     /** The entries between a heading and the next heading of the same or a higher level. */
     private static Set<String> entries(String heading) throws IOException {
-        String page = Files.readString(Path.of("..").resolve("docs/replication.md"));
+        String page = Files.readString(Path.of("..").resolve("docs/internals/replication.md"));
         int start = page.indexOf("\n" + heading + "\n");
         assertThat(start).as(heading).isNotNegative();
         String rest = page.substring(start + heading.length() + 1);

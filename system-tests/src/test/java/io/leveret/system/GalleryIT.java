@@ -18,7 +18,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Takes pictures of every page of a busy cluster at three widths, light and dark: see docs/gallery.md. */
+/**
+ * Takes pictures of every page of a busy cluster at three widths, light and dark: see docs/operating/management-ui.md.
+ */
 class GalleryIT {
     private static final List<Integer> WIDTHS = List.of(390, 820, 1400);
 

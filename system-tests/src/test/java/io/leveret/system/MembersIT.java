@@ -107,7 +107,7 @@ class MembersIT {
         Future<Boolean> attempt = operator.submit(
                 () -> cluster.ctl(node, "drain", "--sync", "-t", "20").code() == 0 && leave(node));
         boolean isKilled = isKilling && killWithin(LEAVE_MILLIS, node);
-        // As docs/clustering.md says: repeat the commands, unless the node ends because it is forgotten.
+        // As docs/operating/clustering.md says: repeat the commands, unless the node ends because it is forgotten.
         if (!attempt.get() || isKilled) {
             assertThat(isKilling).as("the first attempt succeeds without kills").isTrue();
             await("rabbit" + node + " leaves, see " + cluster.folder())

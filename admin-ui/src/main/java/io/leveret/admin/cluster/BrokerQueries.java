@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads from the cluster. docs/control-api.md describes the paths and the records.
+ * Reads from the cluster. docs/internals/control-api.md describes the paths and the records.
  *
  * <p>Every method throws {@link BrokerRefusedException} when a node refuses the request, and {@link
  * BrokerUnavailableException} when no node answers.

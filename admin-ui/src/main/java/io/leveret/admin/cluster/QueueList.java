@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Reads the list of queues in parts: see docs/many-queues.md. A node of release 0.2.0 is asked for the whole list, and
- * each queue is then a group of its own.
+ * Reads the list of queues in parts: see docs/operating/management-ui.md. A node of release 0.2.0 is asked for the
+ * whole list, and each queue is then a group of its own.
  *
  * <p>The bar needs the groups at every refresh of every user. They are used for five times as long as they took to
  * read. A small cluster is therefore shown up to date, and a large one spends little time on the pages. A change made

@@ -12,7 +12,7 @@ import java.util.List;
 public final class Alarms {
     private static final String LAST_RESORT =
             "Only if the others are gone for good, run leveretctl stop_app, force_boot "
-                    + "and start_app on one node: see docs/force-boot.md.";
+                    + "and start_app on one node: see docs/operating/recovery.md.";
 
     private Alarms() {}
 

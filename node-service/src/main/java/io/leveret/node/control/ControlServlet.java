@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control API, which {@code docs/control-api.md} describes. It reads the raw request line, because the signature
- * covers it and names may contain any character. It runs on the threads of the HTTP server, which may block.
+ * The control API, which {@code docs/internals/control-api.md} describes. It reads the raw request line, because the
+ * signature covers it and names may contain any character. It runs on the threads of the HTTP server, which may block.
  */
 final class ControlServlet extends HttpServlet {
     private static final long serialVersionUID = 1;

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Exports and imports definitions: see {@code docs/definitions.md}. */
+/** Exports and imports definitions: see {@code docs/reference/definitions.md}. */
 final class DefinitionsResource {
     private final Resources resources;
 

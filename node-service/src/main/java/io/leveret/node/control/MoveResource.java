@@ -23,7 +23,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Moves, dead-letters and requeues the messages of a queue: see docs/moving-messages.md. */
+/** Moves, dead-letters and requeues the messages of a queue: see docs/operating/management-ui.md. */
 final class MoveResource {
     private static final String NOBODY = "";
     private static final List<String> ACTIONS = List.of(MoveRequest.MOVE, MoveRequest.DEAD_LETTER, MoveRequest.REQUEUE);

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The list of queues in three small parts, from which an admin makes any page of it: all names in groups, one figure
- * to sort by, and the rows that the page shows. See docs/many-queues.md.
+ * to sort by, and the rows that the page shows. See docs/operating/management-ui.md.
  */
 final class QueueListResource {
     private final Resources resources;

@@ -23,7 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Lists, restores and discards the messages that this node has set aside: see docs/recovery.md. Only for the operator. */
+/**
+ * Lists, restores and discards the messages that this node has set aside: see docs/operating/recovery.md. Only for the
+ * operator.
+ */
 final class SetAsideResource {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideResource.class);
 

@@ -13,6 +13,6 @@ public final class UnknownFormatException extends IOException {
     public UnknownFormatException(Object place, String found) {
         super(place + " has a format that this release of Leveret cannot read: " + found
                 + ". It is not damaged, and stays as it is. Start the node with the release that wrote it: see"
-                + " docs/upgrading.md");
+                + " docs/operating/upgrading.md");
     }
 }

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the file with the messages of one replica: see docs/formats.md. It steps over damage, so that a bad sector costs only
- * the messages in it. One thread. Bound: one message.
+ * Reads the file with the messages of one replica: see docs/internals/formats.md. It steps over damage, so that a bad
+ * sector costs only the messages in it. One thread. Bound: one message.
  */
 final class MessageFile implements AutoCloseable {
     /** The length, the deadline and the flag. */

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder in which a node keeps the messages that it has set aside: see docs/formats.md. Only an operator's command takes
- * anything out of it. Any thread; the methods block. Bound: a description of each replica, and one page of messages.
+ * The folder in which a node keeps the messages that it has set aside: see docs/internals/formats.md. Only an
+ * operator's command takes anything out of it. Any thread; the methods block. Bound: a description of each replica, and
+ * one page of messages.
  */
 public final class SetAside {
     private static final Logger LOG = LoggerFactory.getLogger(SetAside.class);

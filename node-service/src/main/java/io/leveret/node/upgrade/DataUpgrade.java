@@ -65,7 +65,7 @@ public final class DataUpgrade {
         Path original = data.resolve(FolderSwap.ORIGINAL);
         if (FileTree.exists(original)) {
             LOG.info(
-                    "{} has the data as release 0.1.0 left it ({} MiB). Delete it when you will not go back: see docs/upgrading.md",
+                    "{} has the data as release 0.1.0 left it ({} MiB). Delete it when you will not go back: see docs/operating/upgrading.md",
                     original,
                     size(original) >> MIB_SHIFT);
         }

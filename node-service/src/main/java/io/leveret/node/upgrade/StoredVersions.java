@@ -43,7 +43,7 @@ public final class StoredVersions {
     public static void requireCurrent(Path data) throws IOException {
         if (FolderSwap.isUnfinished(data) || check(data).isAny()) {
             throw new IOException("the data in " + data + " is that of release 0.1.0. Start the node once without"
-                    + " LEVERET_STANDBY, which converts it: see docs/upgrading.md");
+                    + " LEVERET_STANDBY, which converts it: see docs/operating/upgrading.md");
         }
     }
 

@@ -1,4 +1,7 @@
-/** Checks the formats of a data folder before a start, and converts those of release 0.1.0: see docs/upgrading.md. */
+/**
+ * Checks the formats of a data folder before a start, and converts those of release 0.1.0: see
+ * docs/operating/upgrading.md.
+ */
 @NullMarked
 package io.leveret.node.upgrade;
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The journal must write the bytes of docs/formats.md, and read files of earlier releases. The golden file has a line
- * for each file of the journal: its name, then its bytes in hexadecimal.
+ * The journal must write the bytes of docs/internals/formats.md, and read files of earlier releases. The golden file
+ * has a line for each file of the journal: its name, then its bytes in hexadecimal.
  */
 class JournalGoldenTest {
     private static final int BODY = 100;

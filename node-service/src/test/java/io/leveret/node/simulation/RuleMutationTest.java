@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Turns off one rule of docs/replication.md, "Rules", at a time. Then some seed must break an invariant that holds with
- * all rules. This shows that the simulation would notice if the code lost the rule. The seed that is known to fail is
- * tried first.
+ * Turns off one rule of docs/internals/replication.md, "Rules", at a time. Then some seed must break an invariant that
+ * holds with all rules. This shows that the simulation would notice if the code lost the rule. The seed that is known
+ * to fail is tried first.
  *
  * <p>Not all are here. {@code DeadLetterSimulationTest} does the same for dead letters. {@code RuleTest} and {@code
  * LeaderCoreTest} show directly what those rules do that have another barrier behind them, or need a schedule that is

@@ -1,6 +1,6 @@
 package io.leveret.node.simulation;
 
-/** Thrown when an invariant of docs/replication.md, "Invariants", does not hold. */
+/** Thrown when an invariant of docs/internals/replication.md, "Invariants", does not hold. */
 final class Violation extends RuntimeException {
     Violation(String what) {
         super(what);

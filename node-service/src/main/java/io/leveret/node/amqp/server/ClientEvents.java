@@ -13,8 +13,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes events of logins, connections, channels and consumers of this node: see docs/events.md. Costs one look-up each
- * while nobody wants them. Called on the event loop of the connection concerned.
+ * Publishes events of logins, connections, channels and consumers of this node: see docs/reference/events.md. Costs one
+ * look-up each while nobody wants them. Called on the event loop of the connection concerned.
  */
 final class ClientEvents implements ConnectionContext.Events {
     private static final String PROTOCOL = "{0,9,1}";

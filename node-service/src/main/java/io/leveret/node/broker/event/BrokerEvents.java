@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Makes messages of events: see docs/events.md. They have no body, and the fields of the event as headers. Any thread.
+ * Makes messages of events: see docs/reference/events.md. They have no body, and the fields of the event as headers.
+ * Any thread.
  */
 public final class BrokerEvents {
     private static final int PERSISTENT = 2;

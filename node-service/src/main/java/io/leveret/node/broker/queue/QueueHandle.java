@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A queue as a channel sees it, whichever node leads it. The handle keeps publishes until they are answered and sends
- * them to each new leader in their order: see docs/replication.md, "Failover as a client sees it". Stages complete on
- * any thread. They fail with {@link QueueUnavailableException} when the queue has no leader.
+ * them to each new leader in their order: see docs/internals/replication.md, "Failover as a client sees it". Stages
+ * complete on any thread. They fail with {@link QueueUnavailableException} when the queue has no leader.
  */
 public interface QueueHandle {
     QueueName name();

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the dead letters of one queue, and keeps each until every target has answered: see docs/replication.md,
- * "Dead letters between two queues".
+ * Publishes the dead letters of one queue, and keeps each until every target has answered: see
+ * docs/internals/replication.md, "Dead letters between two queues".
  *
  * <pre>
  * dead letter ──routed──► in flight ──all confirm──► committed ──left for good──► the targets are told

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Says which node has last used a data folder, so that a copy of the folder is noticed: see docs/formats.md. One thread. */
+/**
+ * Says which node has last used a data folder, so that a copy of the folder is noticed: see docs/internals/formats.md.
+ * One thread.
+ */
 public final class OwnerFile {
     private final AtomicFile file;
 

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The roster in the data folder of a node: see docs/formats.md. Any thread may read, and one at a time may write. */
+/**
+ * The roster in the data folder of a node: see docs/internals/formats.md. Any thread may read, and one at a time may
+ * write.
+ */
 public final class RosterFile {
     private static final int VERSION = 1;
 

@@ -1,4 +1,4 @@
-/** Which cluster a node belongs to, and how a new node finds one: see docs/clustering.md. */
+/** Which cluster a node belongs to, and how a new node finds one: see docs/operating/clustering.md. */
 @NullMarked
 package io.leveret.node.cluster.discovery;
 

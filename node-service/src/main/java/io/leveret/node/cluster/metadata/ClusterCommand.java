@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * One entry of the metadata log: see docs/replication.md, "Metadata commands". Commands name a queue by its
+ * One entry of the metadata log: see docs/internals/replication.md, "Metadata commands". Commands name a queue by its
  * incarnation. A command for several queues takes effect for each queue whose state fits. It is refused as stale when
  * none fits.
  */

@@ -41,7 +41,7 @@ import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The rule of each command, with the reasons for a refusal: see docs/replication.md, "Metadata commands".
+ * The rule of each command, with the reasons for a refusal: see docs/internals/replication.md, "Metadata commands".
  * {@link PlacementEdit} has the effects on one queue.
  */
 final class CommandRules {

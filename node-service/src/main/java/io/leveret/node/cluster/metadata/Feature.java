@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Something that works only when all members of a cluster know it: see docs/upgrading.md. The names are stored, so a
- * constant is never renamed or removed.
+ * Something that works only when all members of a cluster know it: see docs/operating/upgrading.md. The names are
+ * stored, so a constant is never renamed or removed.
  */
 public enum Feature {
     /** An older leader does not give the messages of its queue. */
@@ -51,6 +51,6 @@ public enum Feature {
      */
     public static String refusal(String user, List<String> unknown) {
         return user + " uses the feature flags " + unknown + " of a later release of Leveret."
-                + " Run this node with that release: see docs/upgrading.md";
+                + " Run this node with that release: see docs/operating/upgrading.md";
     }
 }

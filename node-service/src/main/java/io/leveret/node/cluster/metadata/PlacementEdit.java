@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The next placement of one queue while it is built: the effects of commands, and the election of a new leader. See
- * docs/replication.md, "Metadata commands" and "The next leader". It reads liveness and policy from the edit that it
- * belongs to, so commands change nodes before queues. Each instance raises the version of the placement once. One
- * thread.
+ * docs/internals/replication.md, "Metadata commands" and "The next leader". It reads liveness and policy from the edit
+ * that it belongs to, so commands change nodes before queues. Each instance raises the version of the placement once.
+ * One thread.
  */
 final class PlacementEdit {
     /** The reason why a leader is gone. */
@@ -200,7 +200,8 @@ final class PlacementEdit {
     }
 
     /**
-     * The leader is gone. Applies the first of the four rules in docs/replication.md, "The next leader", that matches.
+     * The leader is gone. Applies the first of the four rules in docs/internals/replication.md, "The next leader", that
+     * matches.
      *
      * @param empty the same node if its memory is lost, else null
      */

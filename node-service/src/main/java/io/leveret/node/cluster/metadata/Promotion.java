@@ -17,7 +17,7 @@ public record Promotion(
         @Nullable NodeName from,
         @Nullable NodeName to,
         long epoch) {
-    /** How the new leader was chosen: see docs/replication.md, "The next leader". */
+    /** How the new leader was chosen: see docs/internals/replication.md, "The next leader". */
     public enum Kind {
         /** An intact member of the in-sync set becomes leader. No message is lost. */
         CLEAN,

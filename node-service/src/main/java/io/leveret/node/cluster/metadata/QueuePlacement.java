@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas and the leader of a queue: see docs/replication.md, "Placement of a queue". Immutable.
+ * The replicas and the leader of a queue: see docs/internals/replication.md, "Placement of a queue". Immutable.
  *
  * @param incarnation identifies the queue; a queue that is declared again under the same name has another one
  * @param epoch identifies the leadership: cluster generation in the upper 16 bits, then a counter

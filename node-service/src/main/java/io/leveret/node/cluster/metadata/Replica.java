@@ -3,7 +3,7 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.NodeName;
 
 /**
- * One replica of a queue: see docs/replication.md, "Placement of a queue".
+ * One replica of a queue: see docs/internals/replication.md, "Placement of a queue".
  *
  * @param generation names this replica: no other replica in the cluster ever has the same; it is new when the replica is
  *     added or its disk is replaced, and the state of an earlier one does not count

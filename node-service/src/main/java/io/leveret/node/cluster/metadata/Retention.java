@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of the replicas in the data folder of a node. No other code decides that a replica is deleted: see
- * docs/recovery.md. Pure.
+ * docs/operating/recovery.md. Pure.
  *
  * @param image the metadata of the cluster, up to date
  * @param storeId of the data folder

@@ -2,7 +2,7 @@ package io.leveret.node.cluster.peer;
 
 /**
  * The services that use the links between nodes. Each frame contains the number of its service, so a number never
- * changes and is never used for another service. docs/formats.md describes the frames.
+ * changes and is never used for another service. docs/internals/formats.md describes the frames.
  */
 public enum PeerServiceId {
     /** Events, answers and sessions between the replicas of a queue. */

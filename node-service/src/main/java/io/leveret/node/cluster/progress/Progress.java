@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file in which a node keeps its own mark and those of its peers: see docs/formats.md. Immutable.
+ * The file in which a node keeps its own mark and those of its peers: see docs/internals/formats.md. Immutable.
  *
  * @param unconfirmed entries of the metadata log that this node has applied, and has not yet compared with a majority
  */

@@ -269,7 +269,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             store.suspend(isDisputed);
             if (isDisputed) {
                 LOG.error(
-                        "the metadata of {} contradicts this node's, because a disk was set back. This node serves only with a majority that agrees with it: see docs/recovery.md",
+                        "the metadata of {} contradicts this node's, because a disk was set back. This node serves only with a majority that agrees with it: see docs/operating/recovery.md",
                         comparison.contradicting());
             }
         }

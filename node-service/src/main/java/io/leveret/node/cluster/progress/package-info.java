@@ -1,4 +1,4 @@
-/** How far each node has come, as its peers remember it: see docs/recovery.md. */
+/** How far each node has come, as its peers remember it: see docs/operating/recovery.md. */
 @NullMarked
 package io.leveret.node.cluster.progress;
 

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of this node, from its start to its stop. Nothing is led, mirrored or served before this node has
- * applied the metadata by which it is up: see docs/replication.md, "A node starts, stops or loses the majority".
+ * applied the metadata by which it is up: see docs/internals/replication.md, "A node starts, stops or loses the
+ * majority".
  *
  * <pre>
  * new ── recover() ── sortOut() ── start() ─────► NodeUp proposed ── applied here ──► serving

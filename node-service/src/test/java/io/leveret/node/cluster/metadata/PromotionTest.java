@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who leads a queue when its leader is gone: the rules of docs/replication.md, "The next leader". */
+/** Who leads a queue when its leader is gone: the rules of docs/internals/replication.md, "The next leader". */
 class PromotionTest {
     private static final Map<String, Object> WHEN_SYNCED =
             Map.of("ha-mode", "all", "ha-promote-on-failure", "when-synced");

@@ -18,7 +18,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The rules of docs/replication.md, "Metadata commands", one by one. That page explains their purpose. */
+/** The rules of docs/internals/replication.md, "Metadata commands", one by one. That page explains their purpose. */
 class QueueRulesTest {
     private static final Map<String, Object> WHEN_SYNCED =
             Map.of("ha-mode", "all", "ha-promote-on-failure", "when-synced");

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which publishes a queue has accepted, to recognise copies: see docs/replication.md, "Copies of a publish".
- * Part of the replicated state.
+ * Remembers which publishes a queue has accepted, to recognise copies: see docs/internals/replication.md, "Copies of a
+ * publish". Part of the replicated state.
  *
  * <pre>
  * channels  for each channel the highest number, and number → id of the publishes that its origin may send again

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which replicas a commit waits for: those that metadata records as in sync, those whose join was proposed, and the
- * leader itself. See docs/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
+ * leader itself. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
  */
 final class InSyncSet {
     /** Lateness is measured in steps: so many within the mirror deadline. */

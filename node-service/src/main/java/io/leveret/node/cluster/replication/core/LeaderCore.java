@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Leads one queue in one epoch. It recognises copies of publishes ({@link PublishDedupe}), writes the log ({@link
  * LeaderLog}), answers publishes when they are committed, and brings the mirrors up to date ({@link Reconciliation}).
- * See docs/replication.md, "Publish and confirm".
+ * See docs/internals/replication.md, "Publish and confirm".
  *
  * <pre>
  * start ──► not opened: appends, but commits nothing ──Open applied──► opened: commits ──higher epoch applied──► over

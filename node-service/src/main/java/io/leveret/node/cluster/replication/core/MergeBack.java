@@ -8,9 +8,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The leader takes over messages that a lossy promotion left on an abandoned replica. See docs/replication.md, "Merge
- * back after a lossy promotion". Owned by the queue's executor. Bound: for each abandoned replica one range of ids at a
- * time.
+ * The leader takes over messages that a lossy promotion left on an abandoned replica. See
+ * docs/internals/replication.md, "Merge back after a lossy promotion". Owned by the queue's executor. Bound: for each
+ * abandoned replica one range of ids at a time.
  */
 final class MergeBack {
     /** The most runs of ids in one request, and the most messages in its answer. */

@@ -1,9 +1,9 @@
 package io.leveret.node.cluster.replication.core;
 
 /**
- * What a leader proposes to the metadata of the cluster: see docs/replication.md, "Metadata commands". Called on the
- * queue's executor; nothing here waits. The outcome comes as a new {@link ReplicaSet}. Without one the leader proposes
- * again.
+ * What a leader proposes to the metadata of the cluster: see docs/internals/replication.md, "Metadata commands". Called
+ * on the queue's executor; nothing here waits. The outcome comes as a new {@link ReplicaSet}. Without one the leader
+ * proposes again.
  */
 public interface MetadataProposals {
     /** This leader may commit. */

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the leader of one queue, until this node leads it or stops. See docs/replication.md, "Adopt and truncate" and
- * the sections after it.
+ * Follows the leader of one queue, until this node leads it or stops. See docs/internals/replication.md, "Adopt and
+ * truncate" and the sections after it.
  *
  * <pre>
  * alone ──leader known──► Hello sent ──Adopt──► in session: truncates, then takes events

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the publishes of one channel to one queue until they are answered, and sends them again to a new leader. It
- * does so also when the leader is on this node, because the leadership can move away. See docs/replication.md, "Publish
- * and confirm" and "Copies of a publish".
+ * does so also when the leader is on this node, because the leadership can move away. See
+ * docs/internals/replication.md, "Publish and confirm" and "Copies of a publish".
  *
  * <pre>
  * no session ──leader known──► Open, all unanswered in order ──► session: each new publish is sent at once

@@ -5,8 +5,8 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 
 /**
- * A message between an origin and the leader of a queue: see docs/replication.md, "Origin and leader". The frame around
- * it names the incarnation of the queue. These messages must arrive in the order in which they were sent.
+ * A message between an origin and the leader of a queue: see docs/internals/replication.md, "Origin and leader". The
+ * frame around it names the incarnation of the queue. These messages must arrive in the order in which they were sent.
  */
 public sealed interface OriginMessage {
     ChannelKey channel();

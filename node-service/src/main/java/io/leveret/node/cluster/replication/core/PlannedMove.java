@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Prepares a leader to give its leadership to another member. The next leader learns which messages were delivered, and
- * marks only those as redelivered. See docs/replication.md, "Planned move".
+ * marks only those as redelivered. See docs/internals/replication.md, "Planned move".
  *
  * <pre>
  *            ┌─────────────── begin ────────────────┐

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a publish that reaches the leader is new, a copy of an accepted one, or must be refused. See
- * docs/replication.md, "Copies of a publish". Owned by the queue's executor.
+ * docs/internals/replication.md, "Copies of a publish". Owned by the queue's executor.
  */
 final class PublishDedupe {
     private final LeaderLog log;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Brings the mirrors of a leader up to date. It adopts members, cuts and compares all other replicas, backfills what
  * they lack, and proposes that they join the in-sync set. An abandoned replica is merged first ({@link MergeBack}). See
- * docs/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". The stages are those of {@link
- * MirrorSession}.
+ * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". The stages are those of
+ * {@link MirrorSession}.
  *
  * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link #RUNS_MAX} runs, {@link
  * #BACKFILLS_MAX} backfills at a time, and the ids of the messages that it lacks.

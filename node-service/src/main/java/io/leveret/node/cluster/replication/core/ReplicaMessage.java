@@ -5,8 +5,8 @@ import io.leveret.node.broker.message.RunSet;
 import java.util.List;
 
 /**
- * A message between the leader and a mirror of one queue: see docs/replication.md, "Mirror and leader". The frame
- * around it names the incarnation of the queue.
+ * A message between the leader and a mirror of one queue: see docs/internals/replication.md, "Mirror and leader". The
+ * frame around it names the incarnation of the queue.
  *
  * <pre>
  * member of the in-sync set:   Hello ──►  ◄── Adopt, Events…            Answer… ──►

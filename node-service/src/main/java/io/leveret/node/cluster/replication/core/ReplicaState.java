@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one replica of a queue, the leader's or a mirror's. It is the result of {@link ReplicaRecord}s in their
- * order. The terms are explained in docs/replication.md, "The log and the state of a replica".
+ * order. The terms are explained in docs/internals/replication.md, "The log and the state of a replica".
  *
  * <pre>
  * live     the messages in the queue

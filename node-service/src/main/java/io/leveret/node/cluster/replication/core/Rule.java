@@ -2,7 +2,7 @@ package io.leveret.node.cluster.replication.core;
 
 /**
  * Rules of the replication cores. Each is a switch: in production all are on, and the simulation turns off one at a
- * time to show that it would notice the loss. What breaks without each rule: docs/replication.md, "Rules".
+ * time to show that it would notice the loss. What breaks without each rule: docs/internals/replication.md, "Rules".
  */
 enum Rule {
     /** An origin sends unanswered publishes to a new leader oldest first. */

@@ -1,7 +1,7 @@
 /**
  * The replication protocol of one mirrored queue as pure code: no file, link, clock or thread. Inputs are messages,
  * metadata and times. Outputs go to four interfaces: {@code ReplicaOutput}, {@code LeaderOutput}, {@code
- * MetadataProposals} and {@code OriginOutput}. docs/replication.md explains the protocol and its terms.
+ * MetadataProposals} and {@code OriginOutput}. docs/internals/replication.md explains the protocol and its terms.
  *
  * <p>Reading order: {@link io.leveret.node.cluster.replication.core.ReplicaRecord} (a change of a queue), {@link
  * io.leveret.node.cluster.replication.core.ReplicaState} (the result of all changes), {@link
