@@ -68,6 +68,8 @@
     <!-- Builds the package for Debian in Java, so that the build needs no dpkg. -->
     <jdeb.version>1.14</jdeb.version>
     <jacoco.version>0.8.13</jacoco.version>
+    <!-- The JUnit tags that Surefire and Failsafe leave out. The profiles "ci" and "all" add them. -->
+    <excludedGroups>ci,long</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -224,116 +226,48 @@
         </plugins>
       </build>
     </profile>
+
+    <!-- The tiers of tests. -->
+    <profile><id>ci</id><properties><excludedGroups>long</excludedGroups></properties></profile>
+    <profile><id>all</id><properties><excludedGroups/></properties></profile>
+
+    <!-- Tests that are asked for by tag or by name run whatever their tier, and no others do. -->
     <profile>
-      <!-- Only FaultInjectionIT, with all its faults in turn: docs/fault-injection.md. -->
-      <id>faults</id>
+      <id>by-tag</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties><excludedGroups/></properties>
+    </profile>
+    <profile>
+      <id>by-test-name</id>
+      <activation><property><name>test</name></property></activation>
       <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>FaultInjectionIT</it.test>
+        <excludedGroups/>
+        <it.test>none</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>
-      <!-- Only OperatorFaultsIT: docs/fault-injection.md. -->
-      <id>operator</id>
+      <id>by-system-test-name</id>
+      <activation><property><name>it.test</name></property></activation>
       <properties>
+        <excludedGroups/>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>OperatorFaultsIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+        <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <profile>
-      <!-- Only ApplicationsIT: docs/applications.md. -->
-      <id>applications</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>ApplicationsIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only ContainersIT, DebianIT and FirstVolumesIT, which no other build runs: docs/install/docker.md. -->
-      <id>containers</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>ContainersIT,DebianIT,FirstVolumesIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only ForeignSuitesIT, which no other build runs: CONTRIBUTING.md. -->
-      <id>suites</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>ForeignSuitesIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only IncidentPagesIT, which no other build runs: CONTRIBUTING.md. -->
-      <id>incident</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>IncidentPagesIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the slow tests of the HTTP API and of tools: docs/reference/http-api.md. -->
-      <id>tools</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>HostileInputIT,LargeImportIT,ProvisioningIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-        <hostile.stride>1</hostile.stride>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only GalleryIT, which no other build runs: docs/operating/management-ui.md. -->
-      <id>gallery</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>GalleryIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the upgrades from earlier releases: docs/operating/upgrading.md. -->
-      <id>upgrade</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>UpgradeIT,FirstReleaseIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only MembersIT, which no other build runs: docs/operating/clustering.md. -->
-      <id>members</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>MembersIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only ScriptsIT, which no other build runs: CONTRIBUTING.md. -->
-      <id>scripts</id>
-      <properties>
-        <test>none</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <it.test>ScriptsIT</it.test>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
+
+    <!-- Aliases of -Dgroups=TAG. -->
+    <profile><id>applications</id><properties><groups>applications</groups><excludedGroups/></properties></profile>
+    <profile><id>containers</id><properties><groups>containers</groups><excludedGroups/></properties></profile>
+    <profile><id>faults</id><properties><groups>faults</groups><excludedGroups/></properties></profile>
+    <profile><id>gallery</id><properties><groups>gallery</groups><excludedGroups/></properties></profile>
+    <profile><id>incident</id><properties><groups>incident</groups><excludedGroups/></properties></profile>
+    <profile><id>members</id><properties><groups>members</groups><excludedGroups/></properties></profile>
+    <profile><id>operator</id><properties><groups>operator</groups><excludedGroups/></properties></profile>
+    <profile><id>scripts</id><properties><groups>scripts</groups><excludedGroups/></properties></profile>
+    <profile><id>suites</id><properties><groups>suites</groups><excludedGroups/></properties></profile>
+    <profile><id>tools</id><properties><groups>tools</groups><excludedGroups/><hostile.stride>1</hostile.stride></properties></profile>
+    <profile><id>upgrade</id><properties><groups>upgrade</groups><excludedGroups/></properties></profile>
   </profiles>
 </project>

@@ -61,29 +61,6 @@
             <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>
           </systemPropertyVariables>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <!-- The profile "applications" runs it: docs/applications.md. -->
-            <exclude>**/ApplicationsIT.java</exclude>
-            <exclude>**/ForeignSuitesIT.java</exclude>
-            <!-- The profile "containers" runs these. -->
-            <exclude>**/ContainersIT.java</exclude>
-            <exclude>**/DebianIT.java</exclude>
-            <exclude>**/FirstVolumesIT.java</exclude>
-            <!-- The profile "incident" runs it. -->
-            <exclude>**/IncidentPagesIT.java</exclude>
-            <!-- The profile "tools" runs these. -->
-            <exclude>**/LargeImportIT.java</exclude>
-            <exclude>**/ProvisioningIT.java</exclude>
-            <!-- It runs on request: CONTRIBUTING.md. -->
-            <exclude>**/MoveIT.java</exclude>
-            <!-- The profile "gallery" runs it. -->
-            <exclude>**/GalleryIT.java</exclude>
-            <!-- The profile "members" runs it. -->
-            <exclude>**/MembersIT.java</exclude>
-            <!-- The profile "scripts" runs it. -->
-            <exclude>**/ScriptsIT.java</exclude>
-          </excludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
         <executions>

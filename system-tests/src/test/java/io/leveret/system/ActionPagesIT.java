@@ -11,10 +11,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Does an operator's chores with a real browser and a real cluster. The screenshots are in {@code target/screenshots}. */
 @Order(1)
+@Tag("ci")
+@Tag("browser")
 class ActionPagesIT {
     private static Cluster cluster;
     private static Operator operator;

@@ -18,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +30,8 @@ import tools.jackson.databind.JsonNode;
  * <p>It runs with the Maven profile {@code applications} only: see {@code docs/applications.md}.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
+@Tag("long")
+@Tag("applications")
 class ApplicationsIT {
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("applications.minutes", 10));
     private static final List<String> NAMES =

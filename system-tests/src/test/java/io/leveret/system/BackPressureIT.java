@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Timeout;
  * still serves other clients.
  */
 @Timeout(600)
+@Tag("ci")
+@Tag("load")
 class BackPressureIT {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;

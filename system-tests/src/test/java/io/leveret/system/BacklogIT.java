@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
  * and drains the queue in order, while another queue of the node stays fast. To run it with a larger backlog, use
  * {@code -Dbacklog.messages=2000000 -Dbacklog.heap=256m}.
  */
+@Tag("ci")
+@Tag("load")
 class BacklogIT {
     private static final int MESSAGES = Integer.getInteger("backlog.messages", 250_000);
     private static final String HEAP = System.getProperty("backlog.heap", "192m");

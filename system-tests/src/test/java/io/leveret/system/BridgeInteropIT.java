@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -25,6 +26,8 @@ import tools.jackson.databind.JsonNode;
  * -Dbridge.messages=100000} sends so many on each way.
  */
 @Order(1)
+@Tag("ci")
+@Tag("rabbitmq")
 class BridgeInteropIT {
     private static final int MESSAGES = Integer.getInteger("bridge.messages", 5_000);
     private static final Duration PATIENCE = Duration.ofMinutes(2).plusMillis(10L * MESSAGES);

@@ -6,9 +6,12 @@ import com.rabbitmq.client.Connection;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code docker-compose.yml} with a real Docker engine. {@link ContainersIT} has the tests that take longer. */
+@Tag("ci")
+@Tag("containers")
 class ComposeIT {
     private static final String NETWORK = "leveret_cluster";
     private static final int NODES_AND_ADMIN = 4;

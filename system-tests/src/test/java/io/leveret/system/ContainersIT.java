@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -18,6 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
  * Builds the image from the sources, and runs it with our other compose files and with two that were written for RabbitMQ. The
  * profile {@code containers} runs it.
  */
+@Tag("long")
+@Tag("containers")
 class ContainersIT {
     @AutoClose
     private static DockerEngine engine;

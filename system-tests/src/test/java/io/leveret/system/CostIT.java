@@ -18,12 +18,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A short benchmark: what a message costs three nodes, in units of {@link ReferenceWork}. It writes {@code target/cost.txt}, which
  * compares that with {@code cost.properties}. It fails for a message that does not arrive, and never for a time.
  */
+@Tag("ci")
+@Tag("load")
 class CostIT {
     private static final int MESSAGES = 40_000;
     private static final int WARM_UP_ROUNDS = 3;

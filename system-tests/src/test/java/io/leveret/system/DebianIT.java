@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Installs, upgrades and removes the package in a container with Debian. The profile {@code containers} runs it. */
+@Tag("long")
+@Tag("containers")
 class DebianIT {
     private static final String MACHINE = "machine";
     private static final String PACKAGE = Cluster.HOME.resolve("deploy/debian/target/leveret.deb") + ":/leveret.deb:ro";

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Test;
  * <p>A build runs three rounds. {@code docs/fault-injection.md} shows how to run more, and how to do the same to
  * RabbitMQ. What RabbitMQ does wrong is only told, and does not fail the test.
  */
+@Tag("ci")
+@Tag("faults")
 class FaultInjectionIT {
     private static final long SEED = Long.getLong("faults.seed", 1);
     private static final Path PICTURES = BrokerCluster.HOME.resolve("system-tests/target/faults");

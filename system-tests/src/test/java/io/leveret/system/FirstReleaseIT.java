@@ -3,9 +3,12 @@ package io.leveret.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a cluster from release 0.1.0, whose data the nodes convert. {@link UpgradeIT} starts from the last release. */
+@Tag("ci")
+@Tag("upgrade")
 class FirstReleaseIT {
     @Test
     void stoppedAndCrashedNodesOpenWholeAndAnswerAlike() throws Exception {

@@ -7,10 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Today's {@code docker-compose.yml} on the volumes of release 0.1.0. The profile {@code containers} runs it. */
+@Tag("long")
+@Tag("containers")
 class FirstVolumesIT {
     private static final Map<String, String> SECRET = Map.of("LEVERET_SECRET", Cluster.SECRET);
     private static final int NODES_AND_ADMIN = 4;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * foreign-suites.txt}. They need port 5672 and many minutes, so only the Maven profile {@code suites} runs them:
  * CONTRIBUTING.md shows how.
  */
+@Tag("long")
+@Tag("suites")
 class ForeignSuitesIT {
     private static final Path EXPECTED = Path.of("src/test/resources/foreign-suites.txt");
     private static final int PORT = 5672;

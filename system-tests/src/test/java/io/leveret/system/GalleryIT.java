@@ -16,11 +16,12 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Takes pictures of every page of a busy cluster at three widths, light and dark: see docs/operating/management-ui.md.
- */
+/** Takes pictures of every page of a busy cluster at three widths, light and dark. */
+@Tag("long")
+@Tag("gallery")
 class GalleryIT {
     private static final List<Integer> WIDTHS = List.of(390, 820, 1400);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>A build tries some of the wrong values at each place. The profile "tools" tries all.
  */
 @Order(2)
+@Tag("ci")
+@Tag("tools")
 class HostileInputIT {
     private static final int STRIDE = Integer.getInteger("hostile.stride", 7);
     private static final JsonMapper JSON = new JsonMapper();

@@ -21,11 +21,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What monitoring tools read from the HTTP API, and RabbitMQ's HTTP client for Java, unchanged. */
 @Order(1)
+@Tag("ci")
+@Tag("tools")
 class HttpToolsIT {
     private static final String QUEUE = "watched";
 

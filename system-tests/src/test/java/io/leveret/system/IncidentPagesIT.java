@@ -8,10 +8,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills two of three nodes, one after the other, and reads in a real browser what the pages say at each moment. */
 @Order(1)
+@Tag("long")
+@Tag("browser")
+@Tag("incident")
 class IncidentPagesIT {
     private static final String MIRRORED = "/queues/%2F/incident.mirrored";
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Test;
  * messages.
  */
 @Order(1)
+@Tag("ci")
+@Tag("clients")
 class InteropIT {
     private static final Path CLIENTS = Path.of("src/test/clients");
     private static final String PYTHON = "/usr/bin/python3";

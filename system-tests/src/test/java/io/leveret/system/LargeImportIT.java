@@ -9,9 +9,12 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Imports 170,000 bindings into three nodes, and prints the time. The profile "tools" runs it. */
+@Tag("long")
+@Tag("tools")
 class LargeImportIT {
     private static final int BINDINGS = 170_000;
     private static final int QUEUES = 100;

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -35,6 +36,8 @@ import tools.jackson.databind.JsonNode;
  * queue and a consumer. Afterwards no node counts these objects. After a garbage collection the nodes have as many
  * objects of each class, and as many file handles, as before.
  */
+@Tag("ci")
+@Tag("load")
 class LeakIT {
     private static final int CHANNELS = Integer.getInteger("leak.channels", 20_000);
     private static final int CONNECTIONS = Integer.getInteger("leak.connections", 2_000);

@@ -21,6 +21,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 /** Reaches the limits and alarms of a cluster, checks RabbitMQ's error messages, and checks the recovery. */
 @Timeout(300)
 @Order(1)
+@Tag("ci")
 class LimitsIT {
     private static final String UNBLOCKED = "unblocked";
     private static final int HEARTBEAT_SECONDS = 5;

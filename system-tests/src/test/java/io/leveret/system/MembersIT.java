@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -26,6 +27,8 @@ import tools.jackson.databind.JsonNode;
  * so once undisturbed, and once with a kill in each change. The test prints the rate and the slowest confirm. The profile
  * {@code members} runs it, and {@code -Dmembers.seed} repeats who is killed when.
  */
+@Tag("long")
+@Tag("members")
 class MembersIT {
     private static final long SEED = Long.getLong("members.seed", System.nanoTime());
     private static final List<String> QUEUES = List.of("all.1", "all.2", "all.3", "two.1", "two.2", "two.3");

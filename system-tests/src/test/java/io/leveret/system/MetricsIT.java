@@ -19,10 +19,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Prometheus gets from real nodes and the admin, and the rules and the dashboard that read it. */
 @Order(1)
+@Tag("ci")
 class MetricsIT {
     private static final String PROMTOOL = "/usr/bin/promtool";
     private static final Path RULES = Cluster.HOME.resolve("deploy/prometheus/alerts.yml");

@@ -16,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -24,6 +25,8 @@ import tools.jackson.databind.JsonNode;
  * of both sides are killed in the middle. {@code -Dmigration.messages=500000} sets the length of the backlog.
  */
 @Order(1)
+@Tag("ci")
+@Tag("rabbitmq")
 class MigrationIT {
     private static final int MESSAGES = Integer.getInteger("migration.messages", 5_000);
     private static final Duration PATIENCE = Duration.ofMinutes(2).plusMillis(5L * MESSAGES);

@@ -1,7 +1,6 @@
 package io.leveret.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,12 +28,8 @@ final class Operator implements AutoCloseable {
     private final ChromeDriver browser;
     private final String admin;
 
-    /** Skips the test on a machine without Chromium. */
-    Operator(Cluster cluster) throws IOException {
-        assumeTrue(
-                Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER),
-                "no " + CHROMIUM + " and " + DRIVER + ": the pages are not tried in a browser");
-
+    Operator(Cluster cluster) throws Exception {
+        Requirement.needs("chromium-driver", DRIVER.toString(), "--version");
         this.admin = cluster.adminUrl();
         this.browser = open();
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.TestFactory;
  * <p>Each round is a test of its own, and its seed decides everything. A build runs three. {@code docs/fault-injection.md} shows
  * how to run more.
  */
+@Tag("ci")
+@Tag("operator")
 class OperatorFaultsIT {
     private static final long SEED = Long.getLong("operator.seed", 1);
     private static final int ROUNDS = Integer.getInteger("operator.rounds", 3);

@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors a queue through the page of policies, with a real browser and a real cluster. */
 @Order(1)
+@Tag("ci")
+@Tag("browser")
 class PolicyPageIT {
     private static final String QUEUE = "ha.page";
 

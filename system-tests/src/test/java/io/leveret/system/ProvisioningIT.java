@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ansible's modules and the checks of Nagios that know a node only as rabbit@host. The profile "tools" runs it. */
+@Tag("long")
+@Tag("tools")
 class ProvisioningIT {
     private static final String ANSIBLE = "/usr/bin/ansible-playbook";
     private static final String NODE = "rabbit@localhost";

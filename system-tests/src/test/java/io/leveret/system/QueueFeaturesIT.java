@@ -23,6 +23,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * and after the kill of the leader. In the first test node 1 leads all mirrored queues, and the client is connected to
  * node 2.
  */
+@Tag("ci")
 class QueueFeaturesIT {
     private static final int TTL_MILLIS = 30_000;
     private static final int EXPIRES_MILLIS = 32_000;

@@ -7,11 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** RabbitMQ's own script, as Debian has it, against the admin. */
 @Order(1)
+@Tag("ci")
+@Tag("tools")
 class RabbitmqadminIT {
     private static final String SCRIPT = "/usr/bin/rabbitmqadmin";
 

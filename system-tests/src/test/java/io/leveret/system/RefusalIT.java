@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that cannot start logs the reason in one line. A running node does not reveal its secret. */
 @Order(1)
+@Tag("ci")
 class RefusalIT {
     private static Cluster cluster;
 

@@ -1,7 +1,6 @@
 package io.leveret.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,9 +11,9 @@ final class Requirement {
     private Requirement() {}
 
     /**
-     * Skips the test when the probe fails. With {@code LEVERET_TESTS_REQUIRE_ALL=true} the test fails instead.
+     * Fails the test when the probe fails, because a skipped test would pass for a green one.
      *
-     * @param why the message for a skipped or failed test
+     * @param why what is missing
      * @param probe a command, with its path, that succeeds when nothing is missing
      */
     static void met(String why, String... probe) throws Exception {
@@ -27,10 +26,7 @@ final class Requirement {
                                 .get(60, TimeUnit.SECONDS)
                                 .exitValue()
                         == 0;
-        if (Boolean.parseBoolean(System.getenv("LEVERET_TESTS_REQUIRE_ALL"))) {
-            assertThat(isThere).as(why).isTrue();
-        }
-        assumeTrue(isThere, why);
+        assertThat(isThere).as("%s. .ci/install installs what the tests need", why).isTrue();
     }
 
     /** Checks for a program. @param what the program's name, as in "haproxy is not installed" */

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
  * longer, use {@code -Dsoak.messages=1000000}.
  */
 @Timeout(3_600)
+@Tag("ci")
+@Tag("load")
 class SoakIT {
     private static final int MESSAGES = Integer.getInteger("soak.messages", 20_000);
     private static final String HEAP = System.getProperty("soak.heap", "256m");

@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A second cluster follows an active one, which is then killed under load. The second one becomes active. */
+@Tag("ci")
+@Tag("standby")
 class StandbyClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final int BATCH = 100;

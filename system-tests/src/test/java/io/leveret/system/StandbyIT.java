@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A standby takes over the data of a node again and again, under load. It loses no confirmed message, and no file has two
  * writers. {@code -Dstandby.takeovers=50} does it more often than a build.
  */
+@Tag("ci")
+@Tag("standby")
 class StandbyIT {
     private static final int TAKEOVERS = Integer.getInteger("standby.takeovers", Strike.values().length);
     private static final Duration PATIENCE = Duration.ofSeconds(180);

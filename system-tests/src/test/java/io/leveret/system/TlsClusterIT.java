@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes whose link and Raft use TLS. */
+@Tag("ci")
 class TlsClusterIT {
     @Test
     void nodesAgreeAndMirrorOverTls(@TempDir Path files) throws Exception {

@@ -13,9 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a cluster from the last release to this checkout, node by node and under load. */
+@Tag("ci")
+@Tag("upgrade")
 class UpgradeIT {
     private static final Path PRESENT = BrokerCluster.HOME;
     private static final int NODES = 3;

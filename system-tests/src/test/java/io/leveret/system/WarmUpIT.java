@@ -8,9 +8,11 @@ import com.rabbitmq.client.Connection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that warms up keeps nothing of it, and serves as any other. */
+@Tag("ci")
 class WarmUpIT {
     @Test
     void aWarmNodeIsEmptyAndTracesAMessage() throws Exception {
