@@ -8,10 +8,16 @@
     <version>0.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>leveretctl</artifactId>
+  <properties>
+    <!-- The tests end before the optimising compiler would pay.
+         Java's HTTP server, which stands for a node in tests, otherwise holds each answer back for 40 ms. -->
+    <argLine>-Dsun.net.httpserver.nodelay=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -83,6 +83,6 @@ class ArchitectureTest {
 
     @Test
     void thereAreNoCycles() {
-        slices().matching("io.leveret.admin.(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.leveret.admin.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 }

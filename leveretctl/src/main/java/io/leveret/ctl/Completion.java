@@ -1,5 +1,16 @@
 package io.leveret.ctl;
 
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.NodeUnreachable;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.CommandLineParser;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import io.leveret.ctl.verb.ListingVerbs;
+import io.leveret.ctl.verb.LogVerbs;
+import io.leveret.ctl.verb.Verbs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Completes a command line for the scripts in {@code deploy/completion}. The usage line of a command says what each of its
  * arguments is, so a new command needs nothing here. Names come from the node, if it answers soon.
  */
-final class Completion {
-    static final String OPTION = "--auto-complete";
+public final class Completion {
+    public static final String OPTION = "--auto-complete";
 
     private static final String TIMEOUT_SECONDS = "2";
     private static final Pattern PLACEHOLDER = Pattern.compile("<([^>]+)>");

@@ -1,5 +1,17 @@
 package io.leveret.ctl;
 
+import io.leveret.ctl.client.ClusterSecret;
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.NodeAddress;
+import io.leveret.ctl.client.NodeUnreachable;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.CommandLineParser;
+import io.leveret.ctl.command.Help;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import io.leveret.ctl.verb.Verbs;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -1,6 +1,7 @@
 package io.leveret.ctl;
 
 import com.sun.net.httpserver.HttpServer;
+import io.leveret.ctl.client.ControlClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,4 +1,4 @@
-/** The command line, compatible with rabbitmqctl. */
+/** The entry points of the CLI, which is compatible with rabbitmqctl. */
 @NullMarked
 package io.leveret.ctl;
 

@@ -21,16 +21,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Runs commands with a fake node, which gives prepared answers to signed requests. */
-abstract class CtlTest {
+public abstract class CtlTest {
     static final String SECRET = Cookie.secret("clover");
 
-    final Map<String, String> answers = new HashMap<>();
-    final List<String> requests = new ArrayList<>();
-    HttpServer server;
-    volatile int version = ControlVersion.CURRENT;
+    public final Map<String, String> answers = new HashMap<>();
+    public final List<String> requests = new ArrayList<>();
+    public HttpServer server;
+    public volatile int version = ControlVersion.CURRENT;
 
     /** The exit status and the output of a run. */
-    record Run(int status, String out, String err) {}
+    public record Run(int status, String out, String err) {}
 
     @BeforeEach
     void start() throws IOException {
@@ -74,7 +74,7 @@ abstract class CtlTest {
         exchange.close();
     }
 
-    Run run(String... arguments) {
+    public Run run(String... arguments) {
         return run(SECRET, arguments);
     }
 
@@ -82,7 +82,7 @@ abstract class CtlTest {
         return run(Map.of("LEVERET_SECRET", secret), arguments);
     }
 
-    Run run(Map<String, String> variables, String... arguments) {
+    public Run run(Map<String, String> variables, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Map<String, String> environment = new HashMap<>(variables);

@@ -3,6 +3,7 @@ package io.leveret.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.ctl.client.ControlClient;
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.ImportedObject;
 import java.io.ByteArrayOutputStream;

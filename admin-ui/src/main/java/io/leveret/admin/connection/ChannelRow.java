@@ -1,6 +1,6 @@
 package io.leveret.admin.connection;
 
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 

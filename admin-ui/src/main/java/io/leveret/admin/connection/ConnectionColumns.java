@@ -1,7 +1,7 @@
 package io.leveret.admin.connection;
 
-import io.leveret.admin.web.ColumnChoice;
-import io.leveret.admin.web.TableList;
+import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.TableList;
 import io.leveret.model.view.Rate;
 import java.util.Comparator;
 import java.util.List;

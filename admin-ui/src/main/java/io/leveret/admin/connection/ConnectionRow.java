@@ -1,8 +1,8 @@
 package io.leveret.admin.connection;
 
-import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.Rate;
 import java.time.Clock;

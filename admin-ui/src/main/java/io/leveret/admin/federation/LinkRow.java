@@ -1,8 +1,8 @@
 package io.leveret.admin.federation;
 
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.FederationLinkView;
 
 /** A link as the list shows it. */

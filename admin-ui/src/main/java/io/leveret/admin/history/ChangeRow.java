@@ -1,10 +1,10 @@
 package io.leveret.admin.history;
 
-import io.leveret.admin.web.Json;
-import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Refusals;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Json;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.admin.web.text.Refusals;
+import io.leveret.admin.web.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

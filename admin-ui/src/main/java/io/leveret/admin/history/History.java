@@ -1,6 +1,6 @@
 package io.leveret.admin.history;
 
-import io.leveret.admin.web.Deletions;
+import io.leveret.admin.web.page.Deletions;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.dao.DataAccessException;

@@ -10,7 +10,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.NodeClient;
 import io.leveret.admin.cluster.UnknownOutcomeException;
-import io.leveret.admin.web.Json;
+import io.leveret.admin.web.text.Json;
 import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.leveret.admin.history;
 
-import io.leveret.admin.web.Json;
+import io.leveret.admin.web.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package io.leveret.admin.limit;
 
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Words;
 
 /**
  * A limit and its current use.

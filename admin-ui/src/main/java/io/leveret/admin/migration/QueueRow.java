@@ -1,7 +1,7 @@
 package io.leveret.admin.migration;
 
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.MigrationView.MovingQueue;
 import java.time.Duration;
 

@@ -1,7 +1,7 @@
 package io.leveret.admin.node;
 
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.NodeView;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.leveret.admin.overview;
 
 import io.leveret.admin.history.Statistics;
 import io.leveret.admin.history.StatisticsSample.Sample;
-import io.leveret.admin.web.Chart;
+import io.leveret.admin.web.chart.Chart;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.time.Duration;

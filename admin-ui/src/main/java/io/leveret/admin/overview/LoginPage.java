@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.OpenToAll;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpSession;

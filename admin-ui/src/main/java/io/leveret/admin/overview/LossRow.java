@@ -1,7 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.safety.NodeLoss;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

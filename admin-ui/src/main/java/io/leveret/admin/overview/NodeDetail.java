@@ -1,6 +1,6 @@
 package io.leveret.admin.overview;
 
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;

@@ -1,10 +1,10 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Verdicts;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.page.Verdicts;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.SetAsideSummary;
 import io.leveret.model.view.SetAsideView;

@@ -1,6 +1,6 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.Json;
+import io.leveret.admin.web.text.Json;
 import io.leveret.model.control.PolicyPreview;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

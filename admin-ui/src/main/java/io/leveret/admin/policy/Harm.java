@@ -1,6 +1,6 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.PolicyPreview;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.leveret.admin.policy;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.web.DefinitionRow;
-import io.leveret.admin.web.Refusals;
+import io.leveret.admin.web.form.DefinitionRow;
+import io.leveret.admin.web.text.Refusals;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.Terms;

@@ -1,6 +1,6 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.DefinitionRow;
+import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.model.definition.PolicyKeys;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.Json;
-import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Json;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.view.PolicyView;

@@ -2,9 +2,9 @@ package io.leveret.admin.policy;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Refusals;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Refusals;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.PolicyPreview;
 import java.util.ArrayList;
 import java.util.List;

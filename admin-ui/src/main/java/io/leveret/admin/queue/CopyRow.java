@@ -1,7 +1,7 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.safety.CopyMark;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.ReplicaView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

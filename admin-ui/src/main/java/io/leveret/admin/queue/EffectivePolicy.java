@@ -1,7 +1,7 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.Json;
-import io.leveret.admin.web.Paths;
+import io.leveret.admin.web.text.Json;
+import io.leveret.admin.web.text.Paths;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueView;

@@ -1,7 +1,7 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.Json;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Json;
+import io.leveret.admin.web.text.Words;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;

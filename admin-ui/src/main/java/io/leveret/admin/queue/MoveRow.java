@@ -1,9 +1,9 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.FormAction;
-import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.form.FormAction;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.ArgumentEditor;
-import io.leveret.admin.web.ArgumentEditor.Group;
-import io.leveret.admin.web.ArgumentEditor.Hint;
+import io.leveret.admin.web.form.ArgumentEditor;
+import io.leveret.admin.web.form.ArgumentEditor.Group;
+import io.leveret.admin.web.form.ArgumentEditor.Hint;
 import java.util.List;
 
 /** The arguments that the form “Add a new queue” offers. */

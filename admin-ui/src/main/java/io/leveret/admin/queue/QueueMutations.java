@@ -2,7 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.control.PublishRequest;

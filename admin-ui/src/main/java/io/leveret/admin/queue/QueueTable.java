@@ -1,9 +1,9 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.safety.CopyMark;
-import io.leveret.admin.web.ColumnChoice;
-import io.leveret.admin.web.Html;
-import io.leveret.admin.web.Pill;
+import io.leveret.admin.web.page.ColumnChoice;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Html;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.leveret.admin.queue;
 
-import io.leveret.admin.web.Json;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Json;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.TailedMessage;
 
 /** A message in the tail of a queue, as the page shows it. */

@@ -1,8 +1,8 @@
 package io.leveret.admin.shovel;
 
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.web.Pill;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.ShovelView;
 import org.jspecify.annotations.Nullable;
 

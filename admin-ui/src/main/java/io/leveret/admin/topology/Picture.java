@@ -1,6 +1,6 @@
 package io.leveret.admin.topology;
 
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.Topology;
 import java.util.ArrayList;
 import java.util.Arrays;

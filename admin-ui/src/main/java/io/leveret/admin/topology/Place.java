@@ -1,7 +1,7 @@
 package io.leveret.admin.topology;
 
-import io.leveret.admin.web.Paths;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.Topology;
 import org.jspecify.annotations.Nullable;
 

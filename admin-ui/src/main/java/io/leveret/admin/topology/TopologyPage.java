@@ -2,11 +2,11 @@ package io.leveret.admin.topology;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.web.Frame;
-import io.leveret.admin.web.NoAccessException;
-import io.leveret.admin.web.Page;
-import io.leveret.admin.web.TableList;
-import io.leveret.admin.web.Words;
+import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.NoAccessException;
+import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.TableList;
+import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.Topology;
 import java.util.Map;
 import org.springframework.ui.Model;

@@ -1,5 +1,9 @@
 package io.leveret.admin.web;
 
+import io.leveret.admin.web.api.ApiAccess;
+import io.leveret.admin.web.api.JsonRequests;
+import io.leveret.admin.web.page.FragmentRendering;
+import io.leveret.admin.web.page.PageAccess;
 import java.util.List;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;

@@ -1,4 +1,4 @@
-/** Shared by all features: access to the HTTP API, lists, errors and the layout of pages. */
+/** Configures the web server. The packages below it hold what all features share. */
 @NullMarked
 package io.leveret.admin.web;
 

@@ -3,8 +3,8 @@ package io.leveret.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.admin.FakeNode;
-import io.leveret.admin.Samples;
+import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Samples;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.QueueView;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.leveret.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.AdminTest;
-import io.leveret.admin.FakeNode;
-import io.leveret.admin.Samples;
+import io.leveret.admin.fixture.AdminTest;
+import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Samples;
 import io.leveret.model.view.NamedView;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

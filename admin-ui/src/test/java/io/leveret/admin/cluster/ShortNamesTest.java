@@ -2,7 +2,7 @@ package io.leveret.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.Samples;
+import io.leveret.admin.fixture.Samples;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

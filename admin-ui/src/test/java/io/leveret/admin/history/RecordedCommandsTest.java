@@ -3,12 +3,12 @@ package io.leveret.admin.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.admin.FakeCluster;
-import io.leveret.admin.FakeNode;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.fixture.FakeCluster;
+import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.security.SignedInUser;
 import java.io.IOException;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.leveret.admin.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.AdminTest;
-import io.leveret.admin.FakeNode;
+import io.leveret.admin.fixture.AdminTest;
+import io.leveret.admin.fixture.FakeNode;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.InstanceOfAssertFactories;

@@ -2,7 +2,7 @@ package io.leveret.admin.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.web.DefinitionRow;
+import io.leveret.admin.web.form.DefinitionRow;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

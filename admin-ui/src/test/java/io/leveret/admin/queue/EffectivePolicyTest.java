@@ -2,7 +2,7 @@ package io.leveret.admin.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.Samples;
+import io.leveret.admin.fixture.Samples;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueView;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.leveret.admin.safety;
 
-import static io.leveret.admin.Samples.N1;
-import static io.leveret.admin.Samples.N2;
-import static io.leveret.admin.Samples.N3;
+import static io.leveret.admin.fixture.Samples.N1;
+import static io.leveret.admin.fixture.Samples.N2;
+import static io.leveret.admin.fixture.Samples.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.admin.Samples;
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.overview.LossRow;
 import io.leveret.admin.safety.QueueSafety.Reason;
-import io.leveret.admin.web.Json;
+import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;

@@ -1,0 +1,30 @@
+package io.leveret.admin.web.api;
+
+import io.leveret.admin.security.OpenToAll;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.GetMapping;
+
+/**
+ * Offers the script {@code rabbitmqadmin} under the address where users of RabbitMQ download theirs. It needs no login,
+ * because scripts fetch it before they have a user.
+ */
+@Controller
+class CommandLineDownload {
+    @GetMapping({"/cli", "/cli/", "/cli/index.html"})
+    @OpenToAll
+    String page() {
+        return "cli";
+    }
+
+    @GetMapping("/cli/rabbitmqadmin")
+    @OpenToAll
+    ResponseEntity<Resource> script() {
+        return ResponseEntity.ok()
+                .contentType(MediaType.APPLICATION_OCTET_STREAM)
+                .body(new ClassPathResource("cli/rabbitmqadmin"));
+    }
+}

@@ -1,0 +1,188 @@
+package io.leveret.admin.web.api;
+
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.json.LenientJson;
+import io.leveret.model.json.NotJsonException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.util.RawValue;
+
+/** The body of a request, read by {@link LenientJson}. Errors have the texts that clients know from RabbitMQ. */
+public final class JsonBody {
+    /** These take about 100 MB at most. */
+    private static final int VALUES_MAX = 1_000_000;
+
+    private final Map<String, Object> fields;
+
+    private JsonBody(Map<String, Object> fields) {
+        this.fields = fields;
+    }
+
+    /** Reads an object. An empty body and {@code null} become an object without fields. */
+    public static JsonBody of(byte @Nullable [] body) {
+        return read(body, "not_json", null);
+    }
+
+    /**
+     * Reads a large object that is only passed on. The elements of its lists stay texts, which take far less memory.
+     *
+     * @param notJson the beginning of the error's reason when the body is not JSON
+     */
+    public static JsonBody packed(byte @Nullable [] body, String notJson) {
+        return read(body, notJson, element -> new RawValue(Json.text(element)));
+    }
+
+    private static JsonBody read(byte @Nullable [] body, String notJson, @Nullable UnaryOperator<Object> packing) {
+        if (body == null || body.length == 0) {
+            return new JsonBody(new LinkedHashMap<>());
+        }
+        Object value;
+        try {
+            value = LenientJson.read(body, VALUES_MAX, packing);
+        } catch (NotJsonException fault) {
+            throw ApiProblem.badRequest(notJson + ": " + fault.getMessage());
+        }
+        if (value == null) {
+            return new JsonBody(new LinkedHashMap<>());
+        }
+        if (value instanceof String) {
+            throw ApiProblem.badRequest("invalid payload: the request body JSON-decoded to a string. "
+                    + "Is the input doubly-JSON-encoded?");
+        }
+        if (!(value instanceof Map<?, ?> map)) {
+            throw ApiProblem.badRequest(notJson + ": expected an object in braces, not "
+                    + (value instanceof List<?> ? "a list" : value.toString()));
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        map.forEach((key, field) -> fields.put(String.valueOf(key), field));
+        return new JsonBody(fields);
+    }
+
+    /**
+     * Refuses the body when some of these keys are missing or null. A script that has not found a value often sends null,
+     * and must not store an empty one. The reason names the keys.
+     */
+    public JsonBody require(String... keys) {
+        List<String> missing = new ArrayList<>();
+        for (String key : keys) {
+            if (!fields.containsKey(key)) {
+                missing.add(key);
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw ApiProblem.badRequest(missing.stream()
+                    .map(key -> "{key_missing," + key + "}")
+                    .collect(Collectors.joining(",", "[", "]")));
+        }
+        for (String key : keys) {
+            if (!has(key)) {
+                throw ApiProblem.badRequest("'" + key + "' must not be null");
+            }
+        }
+        return this;
+    }
+
+    public boolean has(String key) {
+        return fields.get(key) != null;
+    }
+
+    public @Nullable Object get(String key) {
+        return fields.get(key);
+    }
+
+    /** All fields, unchanged. */
+    public Map<String, Object> fields() {
+        return fields;
+    }
+
+    public boolean bool(String key, boolean otherwise) {
+        Object value = fields.get(key);
+        if (value == null) {
+            return otherwise;
+        }
+        if (value instanceof Boolean bool) {
+            return bool;
+        }
+        if ("true".equals(value) || "false".equals(value)) {
+            return "true".equals(value);
+        }
+        throw ApiProblem.badRequest(List.of("not_boolean", value));
+    }
+
+    /** A text. A number becomes its digits. */
+    public String text(String key, String otherwise) {
+        Object value = fields.get(key);
+        if (value == null) {
+            return otherwise;
+        }
+        if (value instanceof String text) {
+            return text;
+        }
+        if (value instanceof Number number) {
+            return number.toString();
+        }
+        throw ApiProblem.badRequest(List.of("not_a_string", key));
+    }
+
+    /** A whole number, also when it is written as a string. */
+    public int integer(String key, int otherwise) {
+        Object value = fields.get(key);
+        if (value == null) {
+            return otherwise;
+        }
+        if (value instanceof Integer number) {
+            return number;
+        }
+        try {
+            return Integer.parseInt(value.toString().strip());
+        } catch (NumberFormatException notOne) {
+            throw ApiProblem.badRequest(List.of("not_int", key));
+        }
+    }
+
+    /** An object. An empty list counts as an empty object, because some clients write it so. */
+    public Map<String, Object> object(String key) {
+        Object value = fields.get(key);
+        if (value == null || (value instanceof List<?> list && list.isEmpty())) {
+            return Map.of();
+        }
+        if (!(value instanceof Map<?, ?> map)) {
+            throw ApiProblem.badRequest(List.of("not_an_object", key));
+        }
+        Map<String, Object> object = new LinkedHashMap<>();
+        map.forEach((name, field) -> object.put(String.valueOf(name), field));
+        return object;
+    }
+
+    /** A list of words, or a text with commas between them. */
+    public List<String> words(String key) {
+        Object value = fields.get(key);
+        if (value == null) {
+            return List.of();
+        }
+        List<String> words = new ArrayList<>();
+        if (value instanceof List<?> list) {
+            list.forEach(word -> words.add(String.valueOf(word).strip()));
+        } else if (value instanceof String text) {
+            words.addAll(List.of(text.split(",", -1)));
+        } else {
+            throw ApiProblem.badRequest(List.of("not_a_list", key));
+        }
+        return words.stream().map(String::strip).filter(word -> !word.isEmpty()).toList();
+    }
+
+    /** Refuses a text that is not base64. */
+    public static void requireBase64(String text) {
+        try {
+            Base64.getDecoder().decode(text);
+        } catch (IllegalArgumentException bad) {
+            throw ApiProblem.badRequest(List.of("not_base64", text));
+        }
+    }
+}

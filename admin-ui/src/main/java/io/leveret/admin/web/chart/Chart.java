@@ -1,0 +1,169 @@
+package io.leveret.admin.web.chart;
+
+import io.leveret.admin.web.text.Words;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A chart of lines over time, in an SVG of 560 by 160 units.
+ *
+ * @param lines the lines, which differ by colour and dashes
+ * @param grid the vertical positions of the horizontal grid lines, from the bottom
+ * @param top the value at the highest grid line
+ */
+public record Chart(
+        String id, String title, List<Line> lines, List<String> grid, String middle, String top, Times times) {
+
+    /**
+     * A line of the chart.
+     *
+     * @param segments lists of points; a gap in time starts a new one
+     * @param now the last value, with its unit
+     */
+    public record Line(String name, String css, List<String> segments, String now) {}
+
+    /** The labels of the time axis. */
+    public record Times(String first, String middle, String last) {}
+
+    /** The values of a line, one for each instant; NaN where there is none. */
+    public record Series(String name, List<Double> values, String unit) {}
+
+    /** A unit that begins so is written as a size. */
+    static final String BYTES = "B";
+
+    private static final double LEFT = 50;
+    private static final double RIGHT = 554;
+    private static final double TOP = 8;
+    private static final double BOTTOM = 140;
+    private static final int GRID_LINES = 4;
+    private static final double[] STEPS = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter DAY =
+            DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final long DAY_SECONDS = 86_400;
+
+    /** Two samples have a gap between them when they are this many times as far apart as usual. */
+    private static final int GAP = 4;
+
+    /** Draws the chart. It has no lines when there are fewer than two instants. */
+    public static Chart of(String id, String title, List<Instant> instants, List<Series> series) {
+        double max = 0;
+        for (Series one : series) {
+            for (double value : one.values()) {
+                max = value > max ? value : max;
+            }
+        }
+        double top = roundedUp(max);
+        List<Line> lines = new ArrayList<>();
+        for (int i = 0; i < series.size() && instants.size() > 1; i++) {
+            lines.add(line(series.get(i), "c" + (i + 1), instants, top));
+        }
+        List<String> grid = new ArrayList<>();
+        for (int i = 0; i <= GRID_LINES; i++) {
+            grid.add(number(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
+        }
+        return new Chart(id, title, lines, grid, shortNumber(top / 2), shortNumber(top), times(instants));
+    }
+
+    public boolean isEmpty() {
+        return lines.isEmpty();
+    }
+
+    /** "Queued messages, now: Ready 5; Unacked 2" */
+    public String label() {
+        return title + ", now: "
+                + String.join(
+                        "; ",
+                        lines.stream()
+                                .map(line -> line.name() + " " + line.now())
+                                .toList());
+    }
+
+    private static Line line(Series series, String css, List<Instant> instants, double top) {
+        long start = instants.get(0).toEpochMilli();
+        long end = instants.get(instants.size() - 1).toEpochMilli();
+        long usual = Math.max(1, (end - start) / (instants.size() - 1));
+        List<String> segments = new ArrayList<>();
+        StringBuilder points = new StringBuilder();
+        long before = start;
+        for (int i = 0; i < instants.size(); i++) {
+            long at = instants.get(i).toEpochMilli();
+            boolean isUnknown = series.values().get(i).isNaN();
+            if ((isUnknown || at - before > usual * GAP) && points.length() > 0) {
+                segments.add(points.toString());
+                points.setLength(0);
+            }
+            if (isUnknown) {
+                continue;
+            }
+            double x = LEFT + (RIGHT - LEFT) * (at - start) / Math.max(1, end - start);
+            double y = BOTTOM - (BOTTOM - TOP) * series.values().get(i) / top;
+            points.append(points.length() == 0 ? "" : " ")
+                    .append(number(x))
+                    .append(',')
+                    .append(number(y));
+            before = at;
+        }
+        segments.add(points.toString());
+        double last = series.values().get(series.values().size() - 1);
+        return new Line(series.name(), css, segments, written(last, series.unit()));
+    }
+
+    private static String written(double value, String unit) {
+        if (Double.isNaN(value)) {
+            return Words.UNKNOWN;
+        } else if (unit.startsWith(BYTES)) {
+            return Words.bytes(value) + unit.substring(BYTES.length());
+        }
+        return unit.isEmpty() ? Words.number(value) : Words.rate(value) + unit;
+    }
+
+    private static Times times(List<Instant> instants) {
+        if (instants.isEmpty()) {
+            return new Times("", "", "");
+        }
+        Instant first = instants.get(0);
+        Instant last = instants.get(instants.size() - 1);
+        long seconds = last.getEpochSecond() - first.getEpochSecond();
+        DateTimeFormatter format = seconds > DAY_SECONDS / 2 ? DAY : TIME;
+        return new Times(format.format(first), format.format(first.plusSeconds(seconds / 2)), format.format(last));
+    }
+
+    /** The next round number, for the top of the axis. */
+    static double roundedUp(double max) {
+        if (max <= 1) {
+            return 1;
+        }
+        double power = Math.pow(10, Math.floor(Math.log10(max)));
+        for (double step : STEPS) {
+            if (max <= step * power) {
+                return step * power;
+            }
+        }
+        return 10 * power;
+    }
+
+    private static String shortNumber(double value) {
+        if (value >= 1_000_000_000) {
+            return trimmed(value / 1_000_000_000) + " G";
+        } else if (value >= 1_000_000) {
+            return trimmed(value / 1_000_000) + " M";
+        }
+        return value >= 1000 ? trimmed(value / 1000) + " k" : trimmed(value);
+    }
+
+    private static String trimmed(double value) {
+        return value == Math.rint(value)
+                ? String.format(Locale.ROOT, "%.0f", value)
+                : String.format(Locale.ROOT, "%.2f", value).replaceAll("0+$", "");
+    }
+
+    private static String number(double value) {
+        return String.format(Locale.ROOT, "%.1f", value);
+    }
+}

@@ -1,0 +1,122 @@
+package io.leveret.admin.web.form;
+
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.json.LenientJson;
+import io.leveret.model.json.NotJsonException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row of a policy's definition, or of arguments, in a form: a key, a value as text, and the type of the value.
+ *
+ * @param error what is wrong with the row; empty when it is valid
+ */
+public record DefinitionRow(String key, String value, Type type, String error) {
+
+    /** The type of a value. */
+    public enum Type {
+        STRING("String"),
+        NUMBER("Number"),
+        BOOLEAN("Boolean"),
+        LIST("List");
+
+        private final String word;
+
+        Type(String word) {
+            this.word = word;
+        }
+
+        public String word() {
+            return word;
+        }
+
+        public static Type of(@Nullable String word) {
+            for (Type type : values()) {
+                if (type.word.equalsIgnoreCase(word == null ? "" : word)) {
+                    return type;
+                }
+            }
+            return STRING;
+        }
+    }
+
+    /** A value that does not have the chosen type. The message says why. */
+    public static final class NotThisTypeException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        NotThisTypeException(String message) {
+            super(message);
+        }
+    }
+
+    public static DefinitionRow of(String key, String value, Type type) {
+        return new DefinitionRow(key, value, type, "");
+    }
+
+    /** The row that shows a value. */
+    public static DefinitionRow of(String key, Object value) {
+        if (value instanceof Number) {
+            return of(key, value.toString(), Type.NUMBER);
+        }
+        if (value instanceof Boolean) {
+            return of(key, value.toString(), Type.BOOLEAN);
+        }
+        if (value instanceof List<?> list) {
+            return of(key, list.stream().map(String::valueOf).collect(Collectors.joining(", ")), Type.LIST);
+        }
+        return of(key, value instanceof String text ? text : Json.text(value), Type.STRING);
+    }
+
+    public boolean isEmpty() {
+        return key.isBlank() && value.isBlank();
+    }
+
+    public DefinitionRow withError(String sentence) {
+        return new DefinitionRow(key, value, type, sentence);
+    }
+
+    /** The value as a JSON value. */
+    public Object parsed() throws NotThisTypeException {
+        String text = value.strip();
+        return switch (type) {
+            case STRING -> value;
+            case BOOLEAN -> {
+                if (!text.equals("true") && !text.equals("false")) {
+                    throw new NotThisTypeException(key + ": a Boolean is true or false; “" + value + "” is neither.");
+                }
+                yield Boolean.valueOf(text);
+            }
+            case NUMBER -> number(text);
+            case LIST -> list(text);
+        };
+    }
+
+    /** Reads words separated by commas, or a JSON list. */
+    private Object list(String text) throws NotThisTypeException {
+        if (text.isEmpty()) {
+            return List.of();
+        }
+        if (!text.startsWith("[")) {
+            return List.of(text.split(",", -1)).stream().map(String::strip).toList();
+        }
+        try {
+            return Objects.requireNonNull(LenientJson.read(text));
+        } catch (NotJsonException fault) {
+            throw new NotThisTypeException(key + ": “" + value + "” is not a JSON list: " + fault.getMessage() + ".");
+        }
+    }
+
+    private Object number(String text) throws NotThisTypeException {
+        try {
+            return Long.valueOf(text);
+        } catch (NumberFormatException notWhole) {
+            try {
+                return Double.valueOf(text);
+            } catch (NumberFormatException notOne) {
+                throw new NotThisTypeException(key + ": “" + value + "” is not a number.");
+            }
+        }
+    }
+}

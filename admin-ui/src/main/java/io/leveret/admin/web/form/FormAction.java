@@ -1,0 +1,45 @@
+package io.leveret.admin.web.form;
+
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import io.leveret.admin.web.text.Refusals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** Runs what a form asks for, and leaves the result for the banner of the next page. */
+public final class FormAction {
+    private FormAction() {}
+
+    /** Runs the action, which returns the sentence for its success. */
+    public static void run(RedirectAttributes flash, Supplier<String> action) {
+        runSteps(flash, made -> action.get());
+    }
+
+    /** Runs an action of several changes. It adds a sentence to the list after each, so that a failure can name them. */
+    public static void runSteps(RedirectAttributes flash, Function<List<String>, String> action) {
+        List<String> made = new ArrayList<>();
+        try {
+            flash.addFlashAttribute("done", action.apply(made));
+        } catch (BrokerRefusedException | BrokerUnavailableException failed) {
+            String reason = sentence(String.valueOf(failed.getMessage()));
+            if (!made.isEmpty()) {
+                flash.addFlashAttribute("unfinished", String.join(" ", made) + " The next step failed. " + reason);
+            } else if (failed instanceof BrokerRefusedException) {
+                flash.addFlashAttribute("refused", reason);
+            } else {
+                throw failed;
+            }
+        }
+    }
+
+    /** A node's reason as a sentence. A node's name at its beginning keeps its case. */
+    public static String sentence(String reason) {
+        String words = Refusals.inWords(reason);
+        String text =
+                words.matches("(?s)[a-z]+ .*") ? Character.toUpperCase(words.charAt(0)) + words.substring(1) : words;
+        return text.endsWith(".") ? text : text + ".";
+    }
+}

@@ -1,0 +1,18 @@
+package io.leveret.admin.web.form;
+
+/** A field of a form cannot be read. The message says what is wrong and what to type. */
+public final class FormFaultException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String field;
+
+    /** @param field the name of the field in the request */
+    FormFaultException(String field, String sentence) {
+        super(sentence);
+        this.field = field;
+    }
+
+    String field() {
+        return field;
+    }
+}

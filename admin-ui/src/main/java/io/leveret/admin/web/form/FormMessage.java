@@ -1,0 +1,81 @@
+package io.leveret.admin.web.form;
+
+import io.leveret.admin.web.text.Words;
+import io.leveret.model.ShortString;
+import io.leveret.model.control.PublishRequest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the message of the form “Publish message”. Pure. */
+public final class FormMessage {
+    static final List<Property> PROPERTIES = List.of(
+            new Property("content_type", "Content type", "Such as application/json"),
+            new Property("content_encoding", "Content encoding", "Such as gzip"),
+            new Property("reply_to", "Reply to", "The queue for the answer"),
+            new Property("correlation_id", "Correlation id", "Comes back with the answer"),
+            new Property("priority", "Priority", "0 to 255, for queues with priorities"),
+            new Property("expiration", "Expiration", "Milliseconds that it may wait"),
+            new Property("message_id", "Message id", ""),
+            new Property("type", "Type", ""),
+            new Property("app_id", "App id", ""),
+            new Property("timestamp", "Timestamp", "Seconds since 1970"));
+
+    private static final long PRIORITY_MAX = 255;
+    private static final long EXPIRATION_MAX = 4_294_967_295L;
+    /** The end of the year 9999. A time in milliseconds, the usual mistake, is beyond it. */
+    private static final long TIMESTAMP_MAX = 253_402_300_799L;
+
+    private FormMessage() {}
+
+    /** A property of a message. Its field has the name that it has in the HTTP API. */
+    public record Property(String name, String label, String help) {}
+
+    /**
+     * The message is persistent unless the form says otherwise. An empty field sets no property.
+     *
+     * @throws FormFaultException if a field cannot be read
+     */
+    public static PublishRequest of(Map<String, String> fields, String routingKey) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put("delivery_mode", "1".equals(fields.get("delivery_mode")) ? 1 : 2);
+        Map<String, Object> headers = FormPairs.of(fields, "headers");
+        if (!headers.isEmpty()) {
+            properties.put("headers", headers);
+        }
+        for (Property property : PROPERTIES) {
+            String text = fields.getOrDefault(property.name(), "").strip();
+            if (!text.isEmpty()) {
+                properties.put(property.name(), value(property, text));
+            }
+        }
+        return new PublishRequest(
+                properties,
+                routingKey,
+                fields.getOrDefault("payload", ""),
+                fields.getOrDefault("payload_encoding", "string"));
+    }
+
+    private static Object value(Property property, String text) {
+        if (!ShortString.fits(text)) {
+            throw new FormFaultException(
+                    property.name(), property.label() + " may have " + ShortString.BYTES_MAX + " bytes at most.");
+        }
+        return switch (property.name()) {
+            case "priority" -> number(property, text, PRIORITY_MAX);
+            case "timestamp" -> number(property, text, TIMESTAMP_MAX);
+            // AMQP carries this number as text.
+            case "expiration" -> Long.toString(number(property, text, EXPIRATION_MAX));
+            default -> text;
+        };
+    }
+
+    private static long number(Property property, String text, long max) {
+        if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
+            throw new FormFaultException(
+                    property.name(),
+                    property.label() + " is a whole number from 0 to " + Words.number(max) + ", not “" + text + "”.");
+        }
+        return Long.parseLong(text);
+    }
+}

@@ -1,0 +1,80 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.Advice;
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.text.Words;
+import io.leveret.model.view.NodeFigures;
+import io.leveret.model.view.NodeView;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Alarms and pauses of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
+public final class Alarms {
+    private static final String LAST_RESORT =
+            "Only if the others are gone for good, run leveretctl stop_app, force_boot "
+                    + "and start_app on one node: see docs/operating/recovery.md.";
+
+    private Alarms() {}
+
+    /** A title in bold, and its explanation. */
+    public record Banner(String title, String text) {}
+
+    /** The banners of the cluster. Without a majority one banner stands for all paused nodes. */
+    public static List<Banner> of(ClusterState cluster) {
+        if (cluster.hasMajority()) {
+            return of(cluster.nodes(), cluster, true);
+        }
+        List<Banner> banners = new ArrayList<>();
+        banners.add(new Banner(
+                "The cluster has no majority and is paused",
+                "No queue takes or delivers messages, and nothing can be changed. "
+                        + Advice.of(QueueSafety.Reason.NO_MAJORITY, cluster)
+                        + " The cluster goes on by itself when more than half of its nodes reach each other. "
+                        + LAST_RESORT));
+        banners.addAll(of(cluster.nodes(), cluster, false));
+        return banners;
+    }
+
+    /** The banners of one node. */
+    public static List<Banner> ofNode(NodeView node, ClusterState cluster) {
+        return of(List.of(node), cluster, true);
+    }
+
+    private static List<Banner> of(List<NodeView> nodes, ClusterState cluster, boolean isPauseShown) {
+        List<Banner> banners = new ArrayList<>();
+        for (NodeView node : nodes) {
+            String name = cluster.shortName(node.name());
+            NodeFigures figures = node.figures();
+            boolean isDiskHanging = figures != null && Boolean.TRUE.equals(figures.isDiskHanging());
+            if (isDiskHanging) {
+                banners.add(new Banner(
+                        "The disk of " + name + " does not answer",
+                        "The node is suspended, and its queues move to other nodes. It returns by itself when the disk "
+                                + "answers."));
+            } else if (isPauseShown && node.isRunning() && node.isPaused()) {
+                banners.add(new Banner(
+                        name + " has no majority and is paused",
+                        "It closed its client connections and confirms nothing until the other nodes are back. "
+                                + LAST_RESORT));
+            }
+            if (figures == null) {
+                continue;
+            }
+            if (Boolean.TRUE.equals(figures.isMemoryAlarm())) {
+                banners.add(
+                        new Banner(
+                                "Memory alarm on " + name + ": publishers are blocked",
+                                Words.bytes(figures.memoryUsed()) + " used, limit " + Words.bytes(figures.memoryLimit())
+                                        + ". Consumers are not affected. The alarm ends when the memory in use is below the limit."));
+            }
+            if (Boolean.TRUE.equals(figures.isDiskAlarm())) {
+                banners.add(new Banner(
+                        "Disk alarm on " + name + ": publishers are blocked",
+                        Words.bytes(figures.diskFree()) + " free, limit " + Words.bytes(figures.diskFreeLimit())
+                                + ". Consumers are not affected. The alarm ends when more than the limit is free."));
+            }
+        }
+        return banners;
+    }
+}

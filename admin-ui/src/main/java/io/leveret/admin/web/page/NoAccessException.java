@@ -1,0 +1,34 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.security.Tag;
+
+/** The user has no access to a page, or to a change from one. */
+public final class NoAccessException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private NoAccessException(String message) {
+        super(message);
+    }
+
+    /** Throws unless the user has the tag. */
+    public static void unless(SignedInUser user, Tag tag) {
+        if (!user.has(tag)) {
+            throw new NoAccessException("It takes the tag " + tag.word() + "; " + user.name() + " has "
+                    + (user.tags().isEmpty() ? "none" : String.join(", ", user.tags())) + ".");
+        }
+    }
+
+    /** Throws unless the user may see the vhost. */
+    public static void unlessVisible(SignedInUser user, String vhost) {
+        if (!user.maySee(vhost)) {
+            throw new NoAccessException(user.name() + " has no permission in the virtual host " + vhost + ".");
+        }
+    }
+
+    /** Throws unless the user may set policies of the vhost. */
+    public static void unlessPolicies(SignedInUser user, String vhost) {
+        unless(user, Tag.POLICYMAKER);
+        unlessVisible(user, vhost);
+    }
+}

@@ -1,0 +1,13 @@
+package io.leveret.admin.web.page;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.stereotype.Controller;
+
+/** A controller of pages. It gets the {@link Frame} and the error pages of {@link PageErrors}. */
+@Controller
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface Page {}

@@ -1,0 +1,46 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.web.text.Paths;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The parameters of an address that say what its page shows: an object, a filter, an order, a span of time. */
+public record PageQuery(Map<String, String> parameters) {
+    /** The session remembers these, so links and forms need not carry them on. */
+    private static final Set<String> REMEMBERED = Set.of("frame", "shown", "every", "columns");
+
+    /** The parameters of a POST belong to its form and are ignored. */
+    public static PageQuery of(HttpServletRequest request) {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        if (request.getMethod().equals("GET")) {
+            request.getParameterMap().forEach((name, values) -> parameters.put(name, values[0]));
+            parameters.keySet().removeAll(REMEMBERED);
+        }
+        return new PageQuery(Collections.unmodifiableMap(parameters));
+    }
+
+    /** The value of a parameter; empty when it is absent. */
+    public String value(String name) {
+        return parameters.getOrDefault(name, "");
+    }
+
+    /** @param names separated by spaces */
+    public Map<String, String> without(String names) {
+        Map<String, String> others = new LinkedHashMap<>(parameters);
+        List.of(names.split(" ", -1)).forEach(others::remove);
+        return others;
+    }
+
+    /** Parameters as they stand after the question mark, without empty ones. */
+    public static String text(Map<String, String> parameters) {
+        return parameters.entrySet().stream()
+                .filter(entry -> !entry.getValue().isEmpty())
+                .map(entry -> Paths.encoded(entry.getKey()) + "=" + Paths.encoded(entry.getValue()))
+                .collect(Collectors.joining("&"));
+    }
+}

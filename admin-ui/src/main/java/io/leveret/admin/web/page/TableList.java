@@ -1,0 +1,177 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.web.text.NameFilter;
+import io.leveret.admin.web.text.Words;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of a filtered and sorted list, with the links to other pages and orders. The address has all parameters, so
+ * that a page can be bookmarked.
+ *
+ * @param rows the rows of this page
+ * @param total the number of rows without the filter
+ * @param matching the number of rows that match the filter
+ * @param error what is wrong with the filter; empty when it is valid
+ */
+public record TableList<T>(
+        List<T> rows,
+        int total,
+        int matching,
+        int page,
+        int pageSize,
+        String error,
+        Map<String, String> parameters,
+        String defaultSort) {
+
+    static final int PAGE_SIZE = 100;
+    static final int PAGE_SIZE_MAX = 500;
+    private static final int NEAR = 3;
+
+    /** The orders by column, and the filter. */
+    public record Columns<T>(Map<String, Comparator<T>> sorts, String defaultSort, Filter<T> filter) {}
+
+    /** Whether a row passes the text test of the name filter, and the other parameters. */
+    public interface Filter<T> {
+        boolean passes(T row, Predicate<String> text, Map<String, String> parameters);
+    }
+
+    /** The requested page. The parameters of a POST belong to its form and are ignored. */
+    public static <T> TableList<T> of(List<T> all, Columns<T> columns, HttpServletRequest request) {
+        Map<String, String> parameters = PageQuery.of(request).parameters();
+        String error = "";
+        List<T> matching;
+        try {
+            Predicate<String> text =
+                    textFilter(parameters.getOrDefault("name", ""), parameters.containsKey("use_regex"));
+            matching = filtered(all, columns.filter(), text, parameters);
+        } catch (IllegalArgumentException bad) {
+            error = bad instanceof PatternSyntaxException syntax
+                    ? syntax.getDescription() + ", at character " + (syntax.getIndex() + 1)
+                    : String.valueOf(bad.getMessage());
+            matching = filtered(all, columns.filter(), candidate -> true, parameters);
+        }
+        String sort = parameters.getOrDefault("sort", columns.defaultSort());
+        Comparator<T> order = columns.sorts().get(sort);
+        if (order != null) {
+            matching.sort("desc".equals(parameters.get("dir")) ? order.reversed() : order);
+        }
+        int pageSize = Math.min(PAGE_SIZE_MAX, Math.max(1, number(parameters.get("page_size"), PAGE_SIZE)));
+        int pages = Math.max(1, (matching.size() + pageSize - 1) / pageSize);
+        int page = Math.min(pages, Math.max(1, number(parameters.get("page"), 1)));
+        int from = (page - 1) * pageSize;
+        return new TableList<>(
+                List.copyOf(matching.subList(from, Math.min(matching.size(), from + pageSize))),
+                all.size(),
+                matching.size(),
+                page,
+                pageSize,
+                error,
+                parameters,
+                columns.defaultSort());
+    }
+
+    private static <T> List<T> filtered(
+            List<T> all, Filter<T> filter, Predicate<String> text, Map<String, String> parameters) {
+        return all.stream()
+                .filter(row -> filter.passes(row, text, parameters))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** A page that a node has filtered and cut. Its links have these parameters. */
+    public static <T> TableList<T> cutElsewhere(
+            List<T> rows, int total, int matching, int page, int pageSize, Map<String, String> parameters) {
+        return new TableList<>(rows, total, matching, page, pageSize, "", parameters, "");
+    }
+
+    /** The same page with other rows. */
+    public <R> TableList<R> withRows(List<R> others) {
+        return new TableList<>(others, total, matching, page, pageSize, error, parameters, defaultSort);
+    }
+
+    public int pages() {
+        return Math.max(1, (matching + pageSize - 1) / pageSize);
+    }
+
+    /** {@code 48 queues, 1–12 shown} */
+    public String range(String one) {
+        int from = (page - 1) * pageSize;
+        String shown = rows.isEmpty() || pages() == 1 ? "" : ", " + (from + 1) + "–" + (from + rows.size()) + " shown";
+        return matching == total
+                ? Words.count(total, one) + shown
+                : Words.number(matching) + " of " + Words.count(total, one) + shown;
+    }
+
+    public List<Integer> nearPages() {
+        List<Integer> near = new ArrayList<>();
+        for (int i = Math.max(1, page - NEAR); i <= Math.min(pages(), page + NEAR); i++) {
+            near.add(i);
+        }
+        return near;
+    }
+
+    public String pageLink(int number) {
+        return link(Map.of("page", Integer.toString(number)));
+    }
+
+    /** The link that sorts by a column, or reverses the order if the list is already sorted by it. */
+    public String sortLink(String column) {
+        boolean isPresent = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isPresent && !isDescending() ? "desc" : "asc", "page", "1"));
+    }
+
+    /** Like {@link #sortLink}, for numbers: the first click brings the largest to the top. */
+    public String largestFirstLink(String column) {
+        boolean isPresent = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isPresent && isDescending() ? "asc" : "desc", "page", "1"));
+    }
+
+    /** The value of {@code aria-sort} for a column's heading; null when the list is not sorted by it. */
+    public @Nullable String ariaSort(String column) {
+        if (!column.equals(sortColumn())) {
+            return null;
+        }
+        return isDescending() ? "descending" : "ascending";
+    }
+
+    public String parameter(String name) {
+        return parameters.getOrDefault(name, "");
+    }
+
+    private String sortColumn() {
+        return parameters.getOrDefault("sort", defaultSort);
+    }
+
+    private boolean isDescending() {
+        return "desc".equals(parameters.get("dir"));
+    }
+
+    private String link(Map<String, String> changed) {
+        Map<String, String> all = new LinkedHashMap<>(parameters);
+        all.putAll(changed);
+        return "?" + PageQuery.text(all);
+    }
+
+    private static Predicate<String> textFilter(String wanted, boolean isRegex) {
+        if (wanted.isEmpty()) {
+            return candidate -> true;
+        }
+        if (isRegex) {
+            return new NameFilter(wanted);
+        }
+        return candidate -> candidate.contains(wanted);
+    }
+
+    /** The number in a parameter, or the other one if it has none. */
+    public static int number(@Nullable String text, int otherwise) {
+        return text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : otherwise;
+    }
+}

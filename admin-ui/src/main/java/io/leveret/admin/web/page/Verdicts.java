@@ -1,0 +1,77 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.safety.QueueSafety.Verdict;
+import io.leveret.admin.web.text.Words;
+import java.util.Locale;
+import java.util.Map;
+
+/** The words and colours of verdicts, so that all pages show the same. */
+public final class Verdicts {
+    private Verdicts() {}
+
+    /** The label of a queue. Red means that clients suffer now. */
+    public static Pill pill(Verdict verdict) {
+        return switch (verdict) {
+            case DOWN -> Pill.of("bad", "Down");
+            case PAUSED -> Pill.of("bad", "Paused");
+            case BLOCKED -> Pill.of("bad", "Blocked");
+            case AT_RISK -> Pill.of("warn", "At risk");
+            case ONE_COPY -> Pill.of("warn", "One copy");
+            case TEMPORARY -> Pill.of("", "Temporary");
+            case SAFE -> Pill.of("ok", "Safe");
+        };
+    }
+
+    /** The CSS class of a row; empty for none. */
+    public static String rowClass(Verdict verdict) {
+        return verdict.isOutage() ? "lost" : verdict.isFine() ? "" : "risk";
+    }
+
+    /** Ends a sentence that begins with "3 queues have" or "This queue has". */
+    public static String finding(QueueSafety.Reason reason) {
+        return switch (reason) {
+            case NO_LEADER -> "no leader";
+            case LEADER_BROKEN -> "a broken leader";
+            case NO_MAJORITY -> "stopped, because the cluster has no majority";
+            case LEADER_PAUSED -> "a leader on a paused node";
+            case TOO_FEW_IN_SYNC -> "too few copies in sync, so publishes are nacked";
+            case ALARM -> "stopped taking publishes, because of an alarm";
+            case MIRRORS_AWAY -> "no working mirror";
+            case NOT_SYNCHRONISED -> "no synchronised mirror";
+            case SYNCING -> "no mirror in sync yet";
+            case NO_SPARE_NODE -> "a mirror in sync, but the loss of one more node would pause the cluster";
+            case NO_SPARE_COPY -> "a mirror in sync, but with one copy less publishes would be nacked";
+            case NO_POLICY -> "no mirroring policy";
+            case NO_MIRROR -> "settings for mirroring that give no mirror";
+            case ONE_NODE -> "no second node for a mirror";
+            case TEMPORARY -> "no need of a mirror: exclusive and reply queues end with their clients";
+            case MIRRORED -> "a mirror in sync";
+        };
+    }
+
+    /** The worst that is true of the cluster, given the number of queues with each verdict. */
+    public static Pill summary(ClusterState cluster, Map<Verdict, Long> counts) {
+        if (!cluster.hasMajority()) {
+            return Pill.of("bad", "paused, no majority");
+        }
+        long unsafe = 0;
+        for (Verdict verdict : Verdict.values()) {
+            long count = counts.getOrDefault(verdict, 0L);
+            if (count > 0 && verdict.isOutage()) {
+                return Pill.of(
+                        "bad",
+                        Words.count(count, "queue") + " " + pill(verdict).text().toLowerCase(Locale.ROOT));
+            }
+            unsafe += verdict.isFine() ? 0 : count;
+        }
+        if (!cluster.alarmed().isEmpty()) {
+            return Pill.of("bad", "publishers blocked");
+        }
+        if (unsafe > 0) {
+            return Pill.of("warn", Words.count(unsafe, "queue") + " not safe");
+        }
+        return Pill.of(cluster.isWell() ? "ok" : "warn", "no queue at risk");
+    }
+}

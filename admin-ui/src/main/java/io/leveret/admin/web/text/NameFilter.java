@@ -1,0 +1,38 @@
+package io.leveret.admin.web.text;
+
+import io.leveret.model.definition.BoundedPattern;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Filters the names of one list by a regular expression. A costly expression takes milliseconds for a name, and a list
+ * may have a hundred thousand, so that the whole list has a time limit. One thread.
+ */
+public final class NameFilter implements Predicate<String> {
+    static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private final BoundedPattern pattern;
+    private final LongSupplier nanoTime;
+    private final long startNanos;
+
+    /** @throws IllegalArgumentException when the expression is not valid */
+    public NameFilter(String expression) {
+        this(expression, System::nanoTime);
+    }
+
+    NameFilter(String expression, LongSupplier nanoTime) {
+        this.pattern = BoundedPattern.compile(expression);
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
+    }
+
+    /** @throws IllegalArgumentException when the time is over */
+    @Override
+    public boolean test(String name) {
+        if (nanoTime.getAsLong() - startNanos > NANOS_MAX) {
+            throw new IllegalArgumentException("the regular expression takes too long");
+        }
+        return pattern.isIn(name);
+    }
+}

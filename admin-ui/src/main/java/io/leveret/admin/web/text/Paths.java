@@ -1,0 +1,57 @@
+package io.leveret.admin.web.text;
+
+import java.nio.charset.StandardCharsets;
+import org.springframework.web.util.UriUtils;
+
+/** Builds the addresses of pages. */
+public final class Paths {
+    private Paths() {}
+
+    /** A queue's page. */
+    public static String queue(String vhost, String name) {
+        return object("queue", vhost, name);
+    }
+
+    /** The page with the newest messages of a queue. */
+    public static String tail(String vhost, String name) {
+        return "/queue/tail?in=" + encoded(vhost) + "&name=" + encoded(name);
+    }
+
+    /** The page that moves the messages of a queue. */
+    public static String moves(String vhost, String name) {
+        return "/queue/moves?in=" + encoded(vhost) + "&name=" + encoded(name);
+    }
+
+    /** An exchange's page. */
+    public static String exchange(String vhost, String name) {
+        return object("exchange", vhost, name.isEmpty() ? Words.DEFAULT_EXCHANGE : name);
+    }
+
+    /** A name that cannot be part of a path goes into the query. */
+    private static String object(String kind, String vhost, String name) {
+        return isSegment(vhost) && isSegment(name)
+                ? "/" + kind + "s/" + encoded(vhost) + "/" + encoded(name)
+                : "/" + kind + "?vhost=" + encoded(vhost) + "&name=" + encoded(name);
+    }
+
+    private static boolean isSegment(String name) {
+        return !name.isEmpty()
+                && !name.equals(".")
+                && !name.equals("..")
+                && name.chars().noneMatch(Character::isISOControl);
+    }
+
+    /** The form with a policy. */
+    public static String editPolicy(String path, String vhost, String name) {
+        return "/" + path + "?in=" + encoded(vhost) + "&edit=" + encoded(name) + "#edit";
+    }
+
+    /** The history of one object. */
+    public static String history(String kind, String vhost, String name) {
+        return "/history?kind=" + encoded(kind) + "&vhost=" + encoded(vhost) + "&name=" + encoded(name);
+    }
+
+    public static String encoded(String text) {
+        return UriUtils.encode(text, StandardCharsets.UTF_8);
+    }
+}

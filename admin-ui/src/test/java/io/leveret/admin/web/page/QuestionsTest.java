@@ -1,0 +1,162 @@
+package io.leveret.admin.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Samples;
+import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.control.LeaderMoves;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that no single click loses something, and that a policy can be brought back. */
+class QuestionsTest extends WithoutBrowserTest {
+    private static final String POLICY = "/policies?in=/&name=p&pattern=x&key1=ha-mode&value1=all&type1=String";
+
+    @BeforeEach
+    void logInAsAdministrator() throws Exception {
+        logIn("guest", "pw");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/policies?in=/&delete=ttl, /policies/%2F/ttl",
+        "/users?name=mon&do=delete, /users/mon",
+        "/users?name=mon&in=/&do=revoke, /permissions/%2F/mon",
+        "/users?name=mon&in=/&do=revoke-topic, /topic-permissions/%2F/mon",
+        "/shovels?vhost=/&name=asked&do=delete, /asked",
+        "/federation?vhost=/&name=asked&do=delete, /asked",
+        "/users?name=mon%20&do=delete, /users/mon%20",
+        "/shovels?vhost=/&name=asked%20&do=delete, /asked%20",
+        "/federation?vhost=/&name=asked%20&do=delete, /asked%20",
+        "/cluster?node=gone&do=forget, /nodes/gone",
+        "/connections?close=c1, /connections/c1",
+        "/queue?in=/&name=plain&do=unbind&source=x&key=k, /bindings/%2F/e/x/q/plain/k",
+        "/exchange?in=/&name=x&do=unbind&destination=plain&key=k, /bindings/%2F/e/x/q/plain/k"
+    })
+    void onlyTheAnswerToTheQuestionDeletes(String form, String target) throws Exception {
+        String question = click(form).body();
+        assertThat(question).contains("Nothing is changed yet.");
+        assertThat(NODE.changes()).isEmpty();
+        press(form.substring(0, form.indexOf('?')), question, "confirmed", "yes");
+        assertThat(NODE.changes()).singleElement().satisfies(change -> {
+            assertThat(change.method()).isEqualTo("DELETE");
+            assertThat(change.target()).contains(target);
+        });
+    }
+
+    @Test
+    void editingAUserWhoseNameEndsInASpaceLeavesTheNamesakeAlone() throws Exception {
+        click("/users?name=mon%20&do=save&edited=yes&password=new");
+        assertThat(NODE.changes()).extracting(FakeNode.Received::target).containsExactly("/users/mon%20");
+    }
+
+    @Test
+    void aRebalanceShowsItsPlanFirst() throws Exception {
+        NODE.on("GET /rebalance/queues", request -> FakeNode.refused(405, "method_not_allowed", "only POST"));
+        assertThat(click("/cluster?do=rebalance").body()).contains("cannot tell which leaders would move");
+        NODE.shows(
+                "/rebalance/queues",
+                List.of(new LeaderMoves(Samples.N1, Samples.N2, 3), new LeaderMoves(Samples.N1, Samples.N3, 1)));
+        assertThat(click("/cluster?do=rebalance").body())
+                .contains("rabbit1 → rabbit2: 3 leaders", "Rebalance, move 4 leaders");
+        assertThat(NODE.changes()).isEmpty();
+    }
+
+    @Test
+    void aDeletedPolicyIsRestoredFromTheHistoryButOverwritesNothingUnasked() throws Exception {
+        assertThat(page(click("/policies?in=/&delete=ttl&confirmed=yes"))).contains("is deleted.", ">Undo<");
+        assertThat(get("/policies?in=/&edit=ttl").body())
+                .contains("There is no policy “ttl” in the virtual host /", "UTC by guest.");
+        String history = get("/history?kind=policy&vhost=%2F&name=ttl").body();
+        String question = press("/policies", history, "restore", "ttl").body();
+        assertThat(question).contains("would apply again", "1 mirror would be dropped");
+        assertThat(page(press("/policies", question, "confirmed", "yes"))).contains("is as it was before", "60000");
+        assertThat(press("/policies", history, "restore", "ttl").body())
+                .contains("The present version would be replaced: message-ttl = 60000.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ack_requeue_false, Take", "reject_requeue_false, Drop"})
+    void onlyTheAnswerToTheQuestionRemovesMessages(String mode, String verb) throws Exception {
+        NODE.on(
+                "POST /queues/%2F/plain/get",
+                request -> FakeNode.json(
+                        200, List.of(Map.of("payload_bytes", 50_000), Map.of("payload_bytes", 2_000_000))));
+        String question =
+                click("/queue?in=/&name=plain&do=get&count=500&ackmode=" + mode).body();
+        assertThat(question).contains(verb + " up to 100 messages from plain?");
+        assertThat(NODE.changes()).isEmpty();
+        assertThat(page(press("/queue", question, "confirmed", "yes")))
+                .contains("2.0 MB, cut after the first 50 kB")
+                .containsOnlyOnce("cut after");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "limited, risk messages of 2 queues",
+        "expiring, risk deleting 2 queues",
+        "blocked, block 2 queues",
+        "weakened, weaken the mirroring of 2 queues",
+        "dead_letters_lost, lose dead letters of 2 queues",
+        "alternates_lost, lose unroutable messages of 2 exchanges"
+    })
+    void aHarmfulPolicyIsNeitherSavedNorRestoredUnasked(String harm, String cost) throws Exception {
+        previewFinds(harm, 2);
+        assertThat(click(POLICY + "&do=save").body()).contains("Save, " + cost).doesNotContain("pill ok\">No queue");
+        assertThat(click("/policies?in=/&restore=p&version=%7B%7D").body()).contains("Restore policy, " + cost);
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+    }
+
+    @Test
+    void aConfirmationHoldsOnlyForThePolicyAndTheHarmThatWereShown() throws Exception {
+        previewFinds("mirrors_dropped", 2);
+        String confirmation = confirmation(click(POLICY + "&do=save").body());
+        assertThat(click(POLICY.replace("pattern=x", "pattern=y") + confirmation)
+                        .body())
+                .contains("has changed since you were asked");
+        previewFinds("mirrors_dropped", 3);
+        assertThat(click(POLICY + confirmation).body()).contains("Save, drop 3 mirrors");
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+        previewFinds("mirrors_dropped", 1);
+        assertThat(page(click(POLICY + confirmation))).contains("Policy p in / is saved.");
+    }
+
+    @Test
+    void aPolicyWithoutAPreviewIsNotSavedUnasked() throws Exception {
+        NODE.on("POST /policies/preview", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
+        String question = click(POLICY + "&do=save").body();
+        assertThat(question).contains("Save without a preview");
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+        assertThat(page(click(POLICY + confirmation(question)))).contains("Policy p in / is saved.");
+    }
+
+    private static String confirmation(String page) {
+        return "&do=confirm&agreed="
+                + hidden(page.substring(page.indexOf("id=\"edit-h\""))).get("agreed");
+    }
+
+    /** The answer lacks the other figures, as that of an earlier release does. */
+    private static void previewFinds(String figure, int count) {
+        NODE.on(
+                "POST /policies/preview",
+                request -> FakeNode.json(200, Map.of(figure, count, "ties", List.of(), "queues", List.of())));
+    }
+
+    private HttpResponse<String> click(String form) throws Exception {
+        return post(form, Map.of("_csrf", token(get("/vhosts").body())));
+    }
+
+    /** Sends the first form in the content of a page. */
+    private HttpResponse<String> press(String path, String page, String button, String value) throws Exception {
+        assertThat(page).contains("action=\"" + path + "\"", "name=\"" + button + "\"");
+        Map<String, String> fields = hidden(page.substring(page.indexOf("<main")));
+        fields.put(button, value);
+        return post(path, fields);
+    }
+}

@@ -1,0 +1,102 @@
+package io.leveret.admin.web.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.admin.fixture.Samples;
+import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.view.SetAsideView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that all pages give the same verdicts, and where the overview puts them. */
+class VerdictPagesTest extends WithoutBrowserTest {
+    @Test
+    void withoutAMajorityNoPageSaysSafe() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, false),
+                        Samples.node(Samples.N2, false),
+                        Samples.node(Samples.N3, true)));
+        NODE.shows("/nodes/rabbit1%40localhost", Samples.node(Samples.N1, false));
+        logIn("guest", "pw");
+        for (String path : List.of("/", "/queues", "/queues/%2F/orders.new", "/cluster")) {
+            assertThat(get(path).body())
+                    .as(path)
+                    .contains("1 of 3 nodes · paused, no majority", "pill bad\">Paused<")
+                    .contains("Start rabbit1@localhost and rabbit2@localhost.")
+                    .doesNotContain(">Safe<", "Nothing to do");
+        }
+        assertThat(get("/").body()).containsSubsequence("id=\"safety\"", "id=\"totals\"");
+        assertThat(get("/nodes/rabbit1@localhost").body())
+                .contains("rabbit1@localhost is down since", "Without it, 1 queue has no leader")
+                .contains("bin/leveret start rabbit1");
+    }
+
+    @Test
+    void queuesWithoutAPolicyAreOneLineAfterTheFigures() throws Exception {
+        NODE.shows(
+                "/queues",
+                Stream.of("a", "b", "c", "d")
+                        .map(name -> Samples.queue(name, 0, List.of(Samples.leader(Samples.N1)), null))
+                        .toList());
+        logIn("guest", "pw");
+        assertThat(get("/").body())
+                .containsSubsequence(
+                        "id=\"totals\"",
+                        "/queues?reason=no_policy",
+                        "4 queues have no mirroring policy",
+                        "Mirror them");
+    }
+
+    @Test
+    void theOverviewNamesSetAsideMessagesToThoseWhoSeeAllQueues() throws Exception {
+        List<SetAsideView> entries = new ArrayList<>();
+        entries.add(new SetAsideView("id0", null, null, 1, 1, "", "the metadata was deleted"));
+        for (int i = 1; i < 12; i++) {
+            entries.add(new SetAsideView("id" + i, "hidden", "<b>q" + i, 1000, 1, "", "a reset"));
+        }
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, true),
+                        Samples.settingAside(Samples.N2, entries),
+                        Samples.settingAside(Samples.N3, List.of())));
+        logIn("mon", "pw");
+        assertThat(get("/").body())
+                .containsOnlyOnce("has set aside")
+                .containsSubsequence(
+                        "rabbit2@localhost has set aside 11,001 messages of 12 queues",
+                        "1 message of an unknown queue",
+                        "the metadata was deleted",
+                        "1,000 messages of queue &#39;&lt;b&gt;q1&#39; in virtual host &#39;hidden&#39;",
+                        "id9",
+                        "2 more queues",
+                        "leveretctl -n rabbit2@localhost restore_set_aside --all",
+                        "leveretctl -n rabbit2@localhost discard_set_aside --all");
+        logIn("pol", "pw");
+        assertThat(get("/").body()).contains("id=\"totals\"").doesNotContain("set aside", "q1&#39;");
+    }
+
+    @Test
+    void theListFiltersByReason() throws Exception {
+        logIn("guest", "pw");
+        assertThat(get("/queues?reason=no_policy").body()).contains(">plain<").doesNotContain(">orders.old<");
+    }
+
+    @Test
+    void nodesThatDifferOnlyInTheirHostsAreToldApart() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(Samples.node("rabbit@a", true), Samples.alarmed("rabbit@b"), Samples.node("rabbit@c", true)));
+        NODE.shows(
+                "/queues",
+                List.of(Samples.queue("q", 0, List.of(Samples.leader("rabbit@a"), Samples.inSync("rabbit@b")), "ha")));
+        logIn("guest", "pw");
+        assertThat(get("/").body()).contains("If rabbit@c is lost", "Memory alarm on rabbit@b:");
+        assertThat(get("/queues").body()).contains("rabbit@a leads 1", ">rabbit@a</span>", ">rabbit@b<span");
+        assertThat(get("/cluster").body()).contains("<th scope=\"col\">rabbit@c</th>");
+    }
+}

@@ -1,0 +1,124 @@
+package io.leveret.ctl.backup;
+
+import io.leveret.ctl.backup.BackupFolder.Manifest;
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Puts a backup into a cluster. A global parameter holds the id under which the queues count its messages, so the next run
+ * resumes where this one ended.
+ */
+public final class Restore {
+    private final Call call;
+    private final BackupFolder folder;
+    private final Manifest manifest;
+    private final String mark;
+
+    public Restore(Call call, BackupFolder folder, Manifest manifest) {
+        this.call = call;
+        this.folder = folder;
+        this.manifest = manifest;
+        this.mark = "leveret-restore-" + manifest.id();
+    }
+
+    public void run() throws IOException {
+        JsonNode earlier = earlierRun();
+        // Every parser of JSON keeps 53 bits.
+        long id = earlier.path("id").asLong(new SecureRandom().nextLong(1L << 53));
+        // Release 0.3.0 noted how many queues it had finished, and no id.
+        int finished = earlier.path("queues").asInt(0);
+        List<QueueFiller> queues = manifest.queues().stream()
+                .skip(finished)
+                .map(each -> new QueueFiller(call, each, id))
+                .toList();
+        if (!earlier.has("id")) {
+            queues.forEach(Restore::requireEmpty);
+        }
+        JsonNode definitions = folder.read(BackupFolder.DEFINITIONS);
+        ControlClient.accepted(call.client().ask("POST", "/definitions", withoutBridges(definitions)));
+        note(id, finished, false);
+        for (QueueFiller queue : queues) {
+            queue.fill(folder);
+            call.say(queue.report());
+        }
+        queues.forEach(QueueFiller::check);
+        requireComplete(queues);
+        ControlClient.accepted(call.client().ask("POST", "/definitions", definitions));
+        note(id, finished, true);
+        call.tell("The restore is complete: " + manifest.content() + ".", report("ok", queues));
+    }
+
+    private JsonNode earlierRun() {
+        ControlClient.Answer answer = call.client().ask("GET", ControlClient.path("global-parameters", mark), null);
+        if (answer.isMissing()) {
+            return Texts.NODES.objectNode();
+        }
+        JsonNode progress = ControlClient.accepted(answer).body().path("value");
+        if (progress.path("complete").asBoolean(false)) {
+            throw CtlFailure.error(
+                    CtlFailure.DATA,
+                    "This cluster has restored this backup already. To get its messages a second time, run 'clear_global_parameter "
+                            + mark + "' first.");
+        }
+        call.say("An earlier restore of this backup was not finished. This one resumes it.");
+        return progress;
+    }
+
+    private static void requireEmpty(QueueFiller queue) {
+        String obstacle = queue.obstacle();
+        if (!obstacle.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "Cannot fill " + queue + ": " + obstacle + ". Nothing was changed.");
+        }
+    }
+
+    private void requireComplete(List<QueueFiller> queues) {
+        List<QueueFiller> failed =
+                queues.stream().filter(each -> !each.isComplete()).toList();
+        if (failed.isEmpty()) {
+            return;
+        }
+        if (call.isJson()) {
+            call.print(report("error", queues));
+        }
+        throw CtlFailure.error(
+                CtlFailure.UNAVAILABLE,
+                "The restore is incomplete in " + failed.size() + " of "
+                        + manifest.queues().size() + " queues:\n"
+                        + failed.stream().map(QueueFiller::report).collect(Collectors.joining("\n"))
+                        + "\nShovels and federation are not imported yet. Remove the cause and run 'restore' again:"
+                        + " it adds only the missing messages.");
+    }
+
+    private JsonNode report(String result, List<QueueFiller> queues) {
+        ObjectNode report = manifest.counts(result);
+        report.putArray("by_queue")
+                .addAll(queues.stream().map(QueueFiller::toJson).toList());
+        return report;
+    }
+
+    private void note(long id, int finished, boolean isComplete) {
+        Map<String, Object> progress = Map.of("id", id, "queues", finished, "complete", isComplete);
+        ControlClient.accepted(
+                call.client().ask("PUT", ControlClient.path("global-parameters", mark), Map.of("value", progress)));
+    }
+
+    /** Shovels and federation come last. They would put new messages between the restored ones. */
+    private static JsonNode withoutBridges(JsonNode definitions) {
+        ObjectNode rest = (ObjectNode) definitions.deepCopy();
+        rest.putArray("parameters")
+                .addAll(definitions.path("parameters").values().stream()
+                        .filter(each -> !each.path("component").asString("").matches("shovel|federation-.*"))
+                        .toList());
+        return rest;
+    }
+}

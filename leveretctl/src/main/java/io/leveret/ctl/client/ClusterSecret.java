@@ -1,0 +1,52 @@
+package io.leveret.ctl.client;
+
+import io.leveret.model.settings.Cookie;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The secret that signs requests. It comes from the same variables as for the nodes. */
+public record ClusterSecret(Map<String, String> environment) {
+    public String read() {
+        Path file = file();
+        try {
+            return (file == null ? given() : Files.readString(file)).strip();
+        } catch (IOException e) {
+            throw new CtlFailure(
+                    CtlFailure.UNAVAILABLE,
+                    "Error: the cluster's secret cannot be read from " + file
+                            + ". Set LEVERET_SECRET_FILE, LEVERET_SECRET or RABBITMQ_ERLANG_COOKIE.");
+        }
+    }
+
+    /** Where the secret comes from, in words. */
+    public String source() {
+        Path file = file();
+        if (file != null) {
+            return "the file " + file.toAbsolutePath() + (Files.isReadable(file) ? "" : ", which cannot be read");
+        }
+        if (!given().startsWith(Cookie.secret(""))) {
+            return "the variable LEVERET_SECRET";
+        }
+        return environment.keySet().stream()
+                .filter(name -> name.matches("RABBITMQ_ERL(ANG)?_COOKIE(_FILE)?"))
+                .min(Comparator.naturalOrder())
+                .map(name -> "the variable " + name)
+                .orElse("-setcookie in the arguments for Erlang, or else the file .erlang.cookie in LEVERET_STATE_DIR");
+    }
+
+    private String given() {
+        return environment.getOrDefault("LEVERET_SECRET", "");
+    }
+
+    private @Nullable Path file() {
+        String name = environment.getOrDefault("LEVERET_SECRET_FILE", "").strip();
+        if (name.isEmpty()) {
+            return given().isBlank() ? Path.of(".leveret/secret") : null;
+        }
+        return Path.of(name);
+    }
+}

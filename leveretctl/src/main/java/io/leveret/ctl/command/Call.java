@@ -1,0 +1,100 @@
+package io.leveret.ctl.command;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.NodeAddress;
+import io.leveret.ctl.client.UsageFailure;
+import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A command with its arguments and options.
+ *
+ * @param program the name under which the program was called
+ * @param arguments the positional arguments
+ * @param options the options by long name, without dashes; a switch has an empty value
+ */
+public record Call(
+        String program,
+        List<String> arguments,
+        Map<String, String> options,
+        ControlClient client,
+        PrintStream out,
+        Map<String, String> environment) {
+    private static final String DEFAULT_VHOST = "/";
+
+    public String argument(int index) {
+        return arguments.get(index);
+    }
+
+    public boolean has(String option) {
+        return options.containsKey(option);
+    }
+
+    public @Nullable String option(String name) {
+        return options.get(name);
+    }
+
+    /** The value of an option that takes a number from 1 on. */
+    public int positive(String option, int byDefault) {
+        String digits = options.get(option);
+        if (digits != null && !digits.matches("[1-9][0-9]{0,8}")) {
+            throw UsageFailure.badArgument("--" + option + " must be a positive integer");
+        }
+        return digits == null ? byDefault : Integer.parseInt(digits);
+    }
+
+    public String vhost() {
+        return options.getOrDefault("vhost", DEFAULT_VHOST);
+    }
+
+    public String node() {
+        return client.node();
+    }
+
+    /** The address of a node that an argument names. */
+    public NodeAddress addressOf(String other) {
+        Map<String, String> forOthers = new HashMap<>(environment);
+        forOthers.remove("LEVERET_CONTROL");
+        return NodeAddress.of(other, forOthers);
+    }
+
+    /** Whether the output is a table for people. Other formats contain only data. */
+    boolean isForPeople() {
+        String formatter = formatter();
+        return formatter.equals("table") || formatter.equals("pretty_table");
+    }
+
+    public String formatter() {
+        return options.getOrDefault("formatter", "table");
+    }
+
+    public boolean isJson() {
+        return formatter().equals("json");
+    }
+
+    /** Prints an informational message, unless the options or the format forbid it. */
+    public void say(String sentence) {
+        if (!has("quiet") && !has("silent") && isForPeople()) {
+            out.println(sentence);
+        }
+    }
+
+    /** Prints the sentence, or the object when the format is JSON. */
+    public void tell(String sentence, JsonNode object) {
+        print(isJson() ? ControlClient.JSON.writeValueAsString(object) : sentence);
+    }
+
+    /** Prints JSON on one line. */
+    public void print(JsonNode json) {
+        print(ControlClient.JSON.writeValueAsString(json));
+    }
+
+    /** Prints a line of the result. */
+    public void print(String line) {
+        out.println(line);
+    }
+}

@@ -1,0 +1,5 @@
+/** What every verb uses: its declaration, option parsing, help and output formats. */
+@NullMarked
+package io.leveret.ctl.command;
+
+import org.jspecify.annotations.NullMarked;

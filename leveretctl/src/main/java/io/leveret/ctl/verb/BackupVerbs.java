@@ -1,0 +1,130 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.backup.BackupFolder;
+import io.leveret.ctl.backup.BackupFolder.Manifest;
+import io.leveret.ctl.backup.BackupFolder.SavedQueue;
+import io.leveret.ctl.backup.QueuePages;
+import io.leveret.ctl.backup.Restore;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Commands that copy a running cluster to a folder, and a folder into a new cluster. */
+final class BackupVerbs {
+    private static final String GROUP = "Backup";
+    private static final String BACKUP_AGAIN =
+            "The backup is incomplete. Run it again into an empty folder; --queue-pattern can leave the queue out.";
+
+    private BackupVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "backup",
+                        GROUP,
+                        "Copies the definitions and messages of the running cluster to a new folder",
+                        "<folder> [--vhost-pattern <pattern>] [--queue-pattern <pattern>] [--no-messages]",
+                        List.of("--vhost-pattern=", "--queue-pattern=", "--no-messages"),
+                        1,
+                        1,
+                        call -> run(call, BackupVerbs::backup)),
+                new Verb(
+                        "restore",
+                        GROUP,
+                        "Puts a backup into a new cluster",
+                        "<folder> [--verify-only]",
+                        List.of("--verify-only"),
+                        1,
+                        1,
+                        call -> run(call, BackupVerbs::restore)));
+    }
+
+    /** A command that uses the files of a backup. */
+    @FunctionalInterface
+    private interface Work {
+        void run(Call call, BackupFolder folder) throws IOException;
+    }
+
+    private static void run(Call call, Work work) {
+        try {
+            work.run(call, new BackupFolder(Path.of(call.argument(0))));
+        } catch (IOException e) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "Cannot use the folder " + call.argument(0) + ": " + e);
+        }
+    }
+
+    private static void backup(Call call, BackupFolder folder) throws IOException {
+        Predicate<String> vhosts = pattern(call, "vhost-pattern");
+        Predicate<String> names = pattern(call, "queue-pattern");
+        JsonNode definitions = call.client().get("/definitions");
+        folder.create();
+        folder.write(BackupFolder.DEFINITIONS, List.of(definitions).iterator());
+        Map<String, JsonNode> cluster = Map.of(
+                "nodes", call.client().get("/nodes"), "queues", call.client().get("/queues"));
+        folder.write("cluster.json", List.of(cluster).iterator());
+        List<SavedQueue> saved = new ArrayList<>();
+        // A delayed message that becomes due moves on to another queue. So these queues are read first: it is in one of
+        // the two readings. They are restored last, so that it arrives behind the saved messages.
+        List<JsonNode> delayQueues = delayQueues(definitions);
+        int delayed = 0;
+        for (JsonNode queue : Stream.concat(delayQueues.stream(), definitions.path("queues").values().stream())
+                .toList()) {
+            String vhost = queue.path("vhost").asString("");
+            String name = queue.path("name").asString("");
+            QueuePages pages = new QueuePages(call, vhost, name, BACKUP_AGAIN);
+            if (!call.has("no-messages") && vhosts.test(vhost) && names.test(name) && pages.hasNext()) {
+                String file = "queue-" + (saved.size() + 1) + ".jsonl";
+                folder.write(file, pages);
+                saved.add(new SavedQueue(vhost, name, file, pages.count()));
+                delayed += delayQueues.contains(queue) ? 1 : 0;
+                call.say("Saved " + pages.count() + " messages of " + pages);
+            }
+        }
+        Collections.rotate(saved, -delayed);
+        Manifest manifest = folder.finish(saved);
+        call.tell("The backup is complete: " + manifest.content() + ".", manifest.counts("ok"));
+    }
+
+    /** The queues in which delayed messages wait. Definitions leave them out, because they come with their exchanges. */
+    private static List<JsonNode> delayQueues(JsonNode definitions) {
+        return definitions.path("exchanges").values().stream()
+                .filter(each -> each.path("type").asString("").equals("x-delayed-message"))
+                .<JsonNode>map(each -> Texts.NODES
+                        .objectNode()
+                        .put("vhost", each.path("vhost").asString(""))
+                        .put("name", "amq.delayed." + each.path("name").asString("")))
+                .toList();
+    }
+
+    private static Predicate<String> pattern(Call call, String option) {
+        try {
+            return Pattern.compile(call.options().getOrDefault(option, "")).asPredicate();
+        } catch (PatternSyntaxException e) {
+            throw UsageFailure.badArgument("--" + option + " is not a regular expression: " + e.getDescription());
+        }
+    }
+
+    private static void restore(Call call, BackupFolder folder) throws IOException {
+        Manifest manifest = folder.verify();
+        if (call.has("verify-only")) {
+            call.tell(
+                    "The backup of " + manifest.finished() + " is whole: " + manifest.content() + ".",
+                    manifest.counts("ok"));
+        } else {
+            new Restore(call, folder, manifest).run();
+        }
+    }
+}

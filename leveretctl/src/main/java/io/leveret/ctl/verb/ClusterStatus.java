@@ -1,0 +1,230 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collector;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The command cluster_status. */
+final class ClusterStatus {
+    /** States in which a node can tell about members only. */
+    private static final Set<String> NOT_SERVING = Set.of("starting", "waiting", "leaving");
+
+    private final Call call;
+    private final JsonNode nodes;
+    private final JsonNode overview;
+    private final JsonNode features;
+    private final JsonNode members;
+
+    private ClusterStatus(Call call) {
+        this.call = call;
+        this.nodes = call.client().get("/nodes");
+        this.overview = call.client().get("/overview");
+        this.features = call.client().get("/feature-flags");
+        this.members = members(call);
+    }
+
+    static void print(Call call) {
+        if (call.formatter().equals("csv")) {
+            throw new UsageFailure("Error (argument validation): this command does not support csv");
+        }
+        String state = call.client().state();
+        if (NOT_SERVING.contains(state)) {
+            JsonNode members = members(call);
+            call.print(
+                    call.isJson()
+                            ? Texts.NODES.objectNode().set("members", members).toString()
+                            : memberLines(members));
+            // Scripts repeat this command until it succeeds, to wait for the node.
+            throw CtlFailure.error(CtlFailure.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
+        }
+        ClusterStatus status = new ClusterStatus(call);
+        if (call.isJson()) {
+            call.print(status.json().put("state", state));
+        } else {
+            status.text(state);
+        }
+    }
+
+    /** Empty for a node of release 0.2.0. */
+    private static JsonNode members(Call call) {
+        ControlClient.Answer answer = call.client().ask("GET", "/members", null);
+        return answer.isMissing()
+                ? Texts.NODES.arrayNode()
+                : ControlClient.accepted(answer).body();
+    }
+
+    private static String memberLines(JsonNode members) {
+        return members.isEmpty()
+                ? "(this node runs an earlier release, which does not tell)"
+                : members.values().stream().map(ClusterStatus::memberLine).collect(lines());
+    }
+
+    private static String memberLine(JsonNode member) {
+        StringBuilder line = new StringBuilder("Node: " + name(member));
+        for (String key : List.of("state", "role", "raft", "version", "boot")) {
+            line.append(", ")
+                    .append(key)
+                    .append(": ")
+                    .append(member.hasNonNull(key) ? member.path(key).asString() : "unknown");
+        }
+        member.path("waits_for").forEach(each -> line.append("\n  waits for ").append(each.asString("")));
+        JsonNode setAside = member.path("set_aside");
+        JsonNode named = setAside.path("first");
+        named.forEach(each -> line.append("\n  has set aside ").append(SetAsideVerbs.describe(each)));
+        int more = setAside.path("queues").asInt(0) - named.size();
+        if (more > 0) {
+            line.append("\n  and messages of ").append(more).append(" more queues: see list_set_aside");
+        }
+        if (!named.isEmpty()) {
+            line.append("\n  ").append(SetAsideVerbs.advice(name(member)));
+        }
+        return line.toString();
+    }
+
+    private Optional<JsonNode> member(JsonNode node) {
+        return list(members, each -> name(each).equals(name(node))).stream().findFirst();
+    }
+
+    private String maintenance(JsonNode node) {
+        return member(node)
+                        .filter(each -> each.path("drained").asBoolean(false))
+                        .isPresent()
+                ? "marked for maintenance"
+                : "not under maintenance";
+    }
+
+    private List<JsonNode> running() {
+        return list(nodes, ClusterStatus::isRunning);
+    }
+
+    private static boolean isRunning(JsonNode node) {
+        return node.path("running").asBoolean(false);
+    }
+
+    private static List<JsonNode> list(JsonNode array, Predicate<JsonNode> which) {
+        return StreamSupport.stream(array.spliterator(), false).filter(which).toList();
+    }
+
+    private static String name(JsonNode node) {
+        return node.path("name").asString("");
+    }
+
+    private void text(String state) {
+        call.say("Cluster status of node " + call.node() + " ...");
+        NodeStatus.warnIfPaused(call, state);
+        section("Basics", "Cluster name: " + overview.path("cluster_name").asString(""));
+        section(
+                "Disk Nodes",
+                list(nodes, node -> true).stream().map(ClusterStatus::name).collect(lines()));
+        section("Running Nodes", running().stream().map(ClusterStatus::name).collect(lines()));
+        section(
+                "Versions",
+                running().stream()
+                        .map(node -> name(node) + ": RabbitMQ "
+                                + overview.path("rabbitmq_version").asString("") + " on "
+                                + runtime(node))
+                        .collect(lines()));
+        section(
+                "Maintenance status",
+                running().stream()
+                        .map(node -> "Node: " + name(node) + ", status: " + maintenance(node))
+                        .collect(lines()));
+        section("Alarms", AlarmLines.text(nodes));
+        section("Network Partitions", orNone(partitions()));
+        section(
+                "Listeners",
+                list(overview.path("listeners"), listener -> true).stream()
+                        .map(listener -> "Node: " + listener.path("node").asString("") + ", "
+                                + ListenerLines.text("interface", listener))
+                        .collect(lines()));
+        section("Members", memberLines(members));
+        call.print("\u001b[1mFeature flags\u001b[0m\n");
+        features.forEach(flag -> call.print(
+                "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
+    }
+
+    private String runtime(JsonNode node) {
+        return "Leveret " + member(node).orElse(node).path("version").asString("");
+    }
+
+    private String partitions() {
+        return list(nodes, node -> !node.path("partitions").isEmpty()).stream()
+                .map(node -> "Node " + name(node) + " cannot communicate with "
+                        + node.path("partitions").values().stream()
+                                .map(other -> other.asString(""))
+                                .collect(Collectors.joining(", ")))
+                .collect(lines());
+    }
+
+    private static String orNone(String text) {
+        return text.isEmpty() ? "(none)" : text;
+    }
+
+    private static Collector<CharSequence, ?, String> lines() {
+        return Collectors.joining("\n");
+    }
+
+    private void section(String heading, String text) {
+        call.print("\u001b[1m" + heading + "\u001b[0m\n\n" + text + "\n");
+    }
+
+    private ObjectNode json() {
+        ObjectNode json = Texts.NODES.objectNode();
+        json.set("alarms", AlarmLines.json(nodes));
+        json.set("cluster_name", overview.path("cluster_name"));
+        json.set(
+                "disk_nodes",
+                Texts.of(list(nodes, node -> true).stream()
+                        .map(ClusterStatus::name)
+                        .toList()));
+        json.set("feature_flags", features);
+        ObjectNode listeners = Texts.NODES.objectNode();
+        ObjectNode maintenance = Texts.NODES.objectNode();
+        ObjectNode versions = Texts.NODES.objectNode();
+        ObjectNode partitions = Texts.NODES.objectNode();
+        for (JsonNode node : running()) {
+            var own = Texts.NODES.arrayNode();
+            list(
+                            overview.path("listeners"),
+                            each -> each.path("node").asString("").equals(name(node)))
+                    .forEach(each -> own.add(ListenerLines.json(each)));
+            listeners.set(name(node), own);
+            maintenance.put(name(node), maintenance(node));
+            versions.set(
+                    name(node),
+                    Texts.NODES
+                            .objectNode()
+                            .put(
+                                    "erlang_version",
+                                    overview.path("erlang_version").asString(""))
+                            .put("rabbitmq_name", "Leveret")
+                            .put(
+                                    "rabbitmq_version",
+                                    overview.path("rabbitmq_version").asString("")));
+            if (!node.path("partitions").isEmpty()) {
+                partitions.set(name(node), node.path("partitions"));
+            }
+        }
+        json.set("listeners", listeners);
+        json.set("maintenance_status", maintenance);
+        json.set("members", members);
+        json.set("partitions", partitions);
+        json.set("ram_nodes", Texts.NODES.arrayNode());
+        json.set(
+                "running_nodes",
+                Texts.of(running().stream().map(ClusterStatus::name).toList()));
+        json.set("versions", versions);
+        return json;
+    }
+}

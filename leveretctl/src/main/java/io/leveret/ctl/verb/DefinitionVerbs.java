@@ -1,0 +1,157 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.json.LenientJson;
+import io.leveret.model.json.NotJsonException;
+import io.leveret.model.view.ImportProgress;
+import io.leveret.model.view.ImportReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+
+/** Commands that export and import definitions. */
+final class DefinitionVerbs {
+    private static final String GROUP = "Definitions";
+    private static final Pattern NO_VHOST = Pattern.compile("(?i)v(?:irtual )?host '([^']*)' does not exist");
+
+    private static final int PROGRESS_SECONDS = 2;
+
+    /** For smaller imports the output is that of RabbitMQ, however slow the machine is. */
+    private static final int PROGRESS_CHANGES_MIN = 1_000;
+
+    private DefinitionVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "export_definitions",
+                        GROUP,
+                        "Exports definitions in JSON",
+                        "<file_path | \"-\"> [--format <json | erlang>] [--timeout <timeout>]",
+                        List.of("--format="),
+                        1,
+                        1,
+                        DefinitionVerbs::export),
+                new Verb(
+                        "import_definitions",
+                        GROUP,
+                        "Imports definitions in JSON",
+                        "<file_path | \"-\"> [--format <json | erlang>] [--skip-if-unchanged] [--dry-run] [--report] [--timeout <timeout>]",
+                        List.of("--format=", "--skip-if-unchanged", "--dry-run", "--report"),
+                        0,
+                        1,
+                        DefinitionVerbs::importFile));
+    }
+
+    private static void export(Call call) {
+        Path folder = Path.of(call.argument(0)).toAbsolutePath().getParent();
+        boolean isToScreen = call.argument(0).equals("-");
+        if (!isToScreen && (folder == null || !Files.isDirectory(folder))) {
+            throw UsageFailure.badArgument("Directory " + folder + " does not exist");
+        }
+        if (!call.options().getOrDefault("format", "json").equals("json")) {
+            throw UsageFailure.badArgument("only the format json is written");
+        }
+        JsonNode definitions = call.client().get("/definitions");
+        if (isToScreen) {
+            call.print(definitions.toString());
+            return;
+        }
+        call.say("Exporting definitions in JSON to a file at \"" + call.argument(0) + "\" ...");
+        try {
+            Files.writeString(Path.of(call.argument(0)), definitions.toString());
+        } catch (IOException e) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "cannot write " + call.argument(0) + ": " + e.getMessage());
+        }
+    }
+
+    private static void importFile(Call call) {
+        boolean isFromInput = call.arguments().isEmpty() || call.argument(0).equals("-");
+        if (!isFromInput && !Files.isReadable(Path.of(call.argument(0)))) {
+            throw UsageFailure.badArgument("File " + call.argument(0) + " does not exist");
+        }
+        call.client().get("/node");
+        call.say(
+                isFromInput
+                        ? "Importing definitions in JSON from standard input ..."
+                        : "Importing definitions in JSON from a file at \"" + call.argument(0) + "\" ...");
+        String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
+        Answer answer = sendWithProgress(call, path, read(call, isFromInput));
+        if (!answer.isOk()) {
+            Matcher vhost = NO_VHOST.matcher(answer.reason());
+            if (answer.reason().lines().count() == 1 && vhost.find()) {
+                throw CtlFailure.noVhost(vhost.group(1));
+            }
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.reason());
+        }
+        if (call.isJson()) {
+            call.print(answer.body().toString());
+        } else if (answer.body().isObject()) { // a node of an earlier version sends no report
+            show(call, ControlClient.JSON.treeToValue(answer.body(), ImportReport.class));
+        }
+    }
+
+    private static Answer sendWithProgress(Call call, String path, Map<?, ?> definitions) {
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
+        // A question that fails ends only the questions.
+        Future<?> questions = timer.scheduleWithFixedDelay(
+                () -> sayProgress(call), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        try {
+            return call.client().ask("POST", path, definitions);
+        } finally {
+            questions.cancel(true);
+            timer.shutdown();
+        }
+    }
+
+    private static void sayProgress(Call call) {
+        for (JsonNode each : call.client().get("/node/imports")) {
+            ImportProgress progress = ControlClient.JSON.treeToValue(each, ImportProgress.class);
+            if (progress.total() >= PROGRESS_CHANGES_MIN
+                    && !Thread.currentThread().isInterrupted()) {
+                call.say(progress.done() + " of " + progress.total() + " changes are made ...");
+            }
+        }
+    }
+
+    private static void show(Call call, ImportReport report) {
+        if (call.has("dry-run") || call.has("report")) {
+            report.objects().forEach(each -> call.print(each.line()));
+            call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
+                    + report.summary() + ".");
+        } else {
+            report.remarks().forEach(call::say);
+            // Scripts know this sentence from RabbitMQ. Here the import is complete by now.
+            call.say("Successfully started definition import. This process is asynchronous and can take some time.");
+        }
+    }
+
+    private static Map<?, ?> read(Call call, boolean isFromInput) {
+        String fault;
+        try {
+            byte[] file = isFromInput ? System.in.readAllBytes() : Files.readAllBytes(Path.of(call.argument(0)));
+            if (LenientJson.read(file) instanceof Map<?, ?> definitions) {
+                return definitions;
+            }
+            fault = "expected an object in braces";
+        } catch (IOException | NotJsonException e) {
+            fault = String.valueOf(e.getMessage());
+        }
+        throw CtlFailure.error(CtlFailure.DATA, "Failed to deserialise input (format: JSON) (error: " + fault + ")");
+    }
+}

@@ -1,0 +1,68 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** The commands for feature flags. */
+final class FeatureVerbs {
+    private static final String GROUP = "Feature flags";
+    private static final Set<String> COLUMNS = Set.of("name", "state", "stability", "provided_by", "desc", "doc_url");
+
+    private FeatureVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "enable_feature_flag",
+                        GROUP,
+                        "Enables a feature flag, or names the nodes that are too old for it",
+                        "<all | feature_flag>",
+                        List.of(),
+                        1,
+                        1,
+                        FeatureVerbs::enable),
+                new Verb(
+                        "list_feature_flags",
+                        GROUP,
+                        "Lists feature flags",
+                        "[--no-table-headers] [<column> ...]",
+                        List.of(),
+                        0,
+                        Verb.ANY_NUMBER,
+                        FeatureVerbs::list));
+    }
+
+    private static void list(Call call) {
+        Listing listing = new Listing(call, Listing.columns(call, List.of("name", "state"), COLUMNS));
+        JsonNode flags = call.client().get("/feature-flags");
+        call.say("Listing feature flags ...");
+        flags.forEach(flag -> listing.add(COLUMNS.stream().collect(Collectors.toMap(each -> each, flag::path))));
+        listing.printStream();
+    }
+
+    private static void enable(Call call) {
+        String name = call.argument(0);
+        boolean isAll = name.equals("all");
+        List<JsonNode> flags = call.client().get("/feature-flags").values().stream()
+                .filter(flag -> isAll || flag.path("name").asString("").equals(name))
+                .toList();
+        call.say(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
+        if (!isAll && flags.isEmpty()) {
+            throw CtlFailure.error(CtlFailure.USAGE, "This feature flag is not supported by node " + call.node());
+        }
+        for (JsonNode flag : flags) {
+            if (!flag.path("state").asString("").equals("enabled")) {
+                String path =
+                        ControlClient.path("feature-flags", flag.path("name").asString(""), "enable");
+                ControlClient.accepted(call.client().ask("PUT", path, null));
+            }
+        }
+    }
+}

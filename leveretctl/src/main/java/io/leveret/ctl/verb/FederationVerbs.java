@@ -1,0 +1,94 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/** Commands for federation links. {@code set_parameter federation-upstream} and a policy create them. */
+final class FederationVerbs {
+    private static final String GROUP = "Federation plugin";
+    private static final String ONLY_DOWN = "only-down";
+    /** The columns, and the fields of the API. */
+    private static final Map<String, String> COLUMNS = new TreeMap<>(Map.ofEntries(
+            Map.entry("consumer_tag", "consumer_tag"),
+            Map.entry("error", "error"),
+            Map.entry("exchange", "exchange"),
+            Map.entry("id", "id"),
+            Map.entry("last_changed", "timestamp"),
+            Map.entry("node", "node"),
+            Map.entry("queue", "queue"),
+            Map.entry("status", "status"),
+            Map.entry("type", "type"),
+            Map.entry("upstream", "upstream"),
+            Map.entry("upstream_exchange", "upstream_exchange"),
+            Map.entry("upstream_queue", "upstream_queue"),
+            Map.entry("uri", "uri"),
+            Map.entry("vhost", "vhost")));
+
+    private FederationVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "federation_status",
+                        GROUP,
+                        "Displays federation link status",
+                        "[--only-down]",
+                        List.of("--" + ONLY_DOWN),
+                        0,
+                        0,
+                        FederationVerbs::status),
+                new Verb(
+                        "restart_federation_link",
+                        GROUP,
+                        "Restarts a running federation link",
+                        "<link_id>",
+                        List.of(),
+                        1,
+                        1,
+                        FederationVerbs::restart));
+    }
+
+    private static void status(Call call) {
+        call.say("Listing federation links on node " + call.node() + "...");
+        Listing listing = new Listing(call, List.copyOf(COLUMNS.keySet()));
+        for (JsonNode link : call.client().get("/federation-links")) {
+            if (call.has(ONLY_DOWN) && link.path("status").asString().equals("running")) {
+                continue;
+            }
+            Map<String, JsonNode> row = new TreeMap<>();
+            COLUMNS.forEach((column, field) -> {
+                JsonNode value = link.path(field);
+                row.put(column, value.isMissingNode() ? JsonNodeFactory.instance.stringNode("") : value);
+            });
+            listing.add(row);
+        }
+        listing.printList();
+    }
+
+    private static void restart(Call call) {
+        String id = call.argument(0);
+        call.say("Restarting federation link " + id + " on node " + call.node());
+        for (JsonNode link : call.client().get("/federation-links")) {
+            if (link.path("id").asString().equals(id)) {
+                Answer answer = call.client()
+                        .ask(
+                                "POST",
+                                ControlClient.path(
+                                        "federation-links", link.path("vhost").asString(), id, "restart"),
+                                null);
+                ControlClient.accepted(answer);
+                return;
+            }
+        }
+        throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Link with the given ID was not found");
+    }
+}

@@ -1,0 +1,50 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.command.Texts;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Formats a port of a node as text and as JSON. */
+final class ListenerLines {
+    private ListenerLines() {}
+
+    /**
+     * {@code interface: [::], port: 5672, protocol: amqp, purpose: …}. The caller gives the first word in upper or
+     * lower case.
+     */
+    static String text(String first, JsonNode listener) {
+        return first + ": " + shown(listener) + ", port: " + Texts.plain(listener.path("port")) + ", protocol: "
+                + protocol(listener) + ", purpose: " + purpose(listener);
+    }
+
+    static ObjectNode json(JsonNode listener) {
+        return Texts.NODES
+                .objectNode()
+                .put("interface", shown(listener))
+                .put("node", listener.path("node").asString(""))
+                .put("port", listener.path("port").asInt(0))
+                .put("protocol", protocol(listener))
+                .put("purpose", purpose(listener));
+    }
+
+    private static String shown(JsonNode listener) {
+        String address = listener.path("ip_address").asString("");
+        return address.contains(":") ? "[" + address + "]" : address;
+    }
+
+    private static String protocol(JsonNode listener) {
+        return listener.path("protocol").asString("");
+    }
+
+    private static String purpose(JsonNode listener) {
+        return switch (protocol(listener)) {
+            case "amqp" -> "AMQP 0-9-1 and AMQP 1.0";
+            case "amqp/ssl" -> "AMQP 0-9-1 and AMQP 1.0 over TLS";
+            case "clustering" -> "inter-node and CLI tool communication";
+            case "http" -> "HTTP API";
+            case "http/prometheus" -> "Prometheus exporter API over HTTP";
+            case "https/prometheus" -> "Prometheus exporter API over TLS (HTTPS)";
+            default -> protocol(listener);
+        };
+    }
+}

@@ -1,0 +1,213 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import tools.jackson.databind.JsonNode;
+
+/** Commands that try, close and open the ports of a node, and show what it has for TLS. */
+final class ListenerVerbs {
+    private static final String GROUP = "Monitoring, observability and health checks";
+    private static final int CONNECT_MILLIS = 5_000;
+    private static final String EVER = "/health/checks/certificate-expiration/1000/years";
+
+    private ListenerVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.plain(
+                        "certificates",
+                        GROUP,
+                        "Displays the certificates of every listener with TLS",
+                        ListenerVerbs::certificates),
+                new Verb(
+                        "check_certificate_expiration",
+                        GROUP,
+                        "Health check of the certificates' expiration dates",
+                        "[--within <period>] [--unit <days | weeks | months | years>]",
+                        List.of("--within=", "--unit="),
+                        0,
+                        0,
+                        ListenerVerbs::checkExpiration),
+                new Verb(
+                        "check_port_connectivity",
+                        GROUP,
+                        "Health check that connects to every port of the node",
+                        "[--address <address>]",
+                        List.of("--address="),
+                        0,
+                        0,
+                        ListenerVerbs::connect),
+                new Verb(
+                        "cipher_suites",
+                        GROUP,
+                        "Lists cipher suites for TLS",
+                        "[--all] [--format <format>]",
+                        List.of("--all", "--format="),
+                        0,
+                        0,
+                        call -> parameters(call, "cipher suites", SSLParameters::getCipherSuites)),
+                Verb.plain(
+                        "tls_versions",
+                        GROUP,
+                        "Lists TLS versions",
+                        call -> parameters(call, "TLS versions", ListenerVerbs::versions)));
+    }
+
+    static List<Verb> operations() {
+        String group = "Operations";
+        return List.of(
+                Verb.plain(
+                        "suspend_listeners",
+                        group,
+                        "Closes the ports for AMQP. Connections stay",
+                        call -> change(call, "suspend", "no longer accept client connections!")),
+                Verb.plain(
+                        "resume_listeners",
+                        group,
+                        "Opens the ports for AMQP again",
+                        call -> change(call, "resume", "now accept client connections")));
+    }
+
+    private static void change(Call call, String action, String effect) {
+        ControlClient.accepted(call.client().ask("POST", "/node/listeners/" + action, null));
+        call.say(
+                "Will " + action + " client connection listeners on node " + call.node() + ". The node will " + effect);
+    }
+
+    private static void connect(Call call) {
+        List<JsonNode> listeners = call.client().get("/node/listeners").values().stream()
+                .sorted(Comparator.comparingInt(each -> each.path("port").asInt(0)))
+                .toList();
+        call.say("Testing TCP connections to all active listeners on node " + call.node() + " ...");
+        String host =
+                call.options().getOrDefault("address", call.client().address().host());
+        List<JsonNode> failed =
+                listeners.stream().filter(each -> !answers(host, each)).toList();
+        if (!failed.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "Connection to ports of the following listeners on node " + call.node() + " failed: \n"
+                            + failed.stream()
+                                    .map(each -> ListenerLines.text("Interface", each))
+                                    .collect(Collectors.joining("\n")));
+        }
+        var json = Texts.NODES.objectNode().put("node", call.node()).put("result", "ok");
+        var list = json.putArray("listeners");
+        listeners.forEach(each -> list.add(ListenerLines.json(each)));
+        String ports =
+                listeners.stream().map(each -> Texts.plain(each.path("port"))).collect(Collectors.joining(", "));
+        call.tell("Successfully connected to ports " + ports + " on node " + call.node() + ".", json);
+    }
+
+    /** A listener on all interfaces is tried at the host of the node, any other one at its own address. */
+    private static boolean answers(String host, JsonNode listener) {
+        String own = listener.path("ip_address").asString("");
+        boolean isEverywhere = own.isEmpty() || own.equals("::") || own.equals("0.0.0.0");
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(
+                            isEverywhere ? host : own, listener.path("port").asInt(0)),
+                    CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static List<JsonNode> expiring(Call call, String path) {
+        Answer answer = call.client().ask("GET", path, null);
+        if (answer.status() != 503 || !answer.body().has("expired")) {
+            ControlClient.accepted(answer);
+        }
+        return new ArrayList<>(answer.body().path("expired").values());
+    }
+
+    private static String line(JsonNode certificate) {
+        return "Interface: " + certificate.path("interface").asString("") + ", port: "
+                + Texts.plain(certificate.path("port"))
+                + ", file: " + certificate.path("certfile").asString("") + ", expires on: "
+                + certificate.path("certfile_expires_on").asString("");
+    }
+
+    private static void certificates(Call call) {
+        List<JsonNode> all = expiring(call, EVER);
+        call.say("Certificates of node " + call.node() + " ...");
+        if (call.isJson()) {
+            var json = Texts.NODES.arrayNode();
+            all.forEach(json::add);
+            call.print(json);
+            return;
+        }
+        call.print(
+                all.isEmpty() ? "(none)" : all.stream().map(ListenerVerbs::line).collect(Collectors.joining("\n")));
+    }
+
+    private static void checkExpiration(Call call) {
+        String within = call.options().getOrDefault("within", "4");
+        String unit = call.options().getOrDefault("unit", "weeks");
+        if (!within.matches("[0-9]{1,5}")
+                || !List.of("days", "weeks", "months", "years").contains(unit)) {
+            throw UsageFailure.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
+        }
+        List<JsonNode> expiring =
+                expiring(call, ControlClient.path("health", "checks", "certificate-expiration", within, unit));
+        call.say("Checking certificate expiration on node " + call.node() + " ...");
+        String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
+        if (!expiring.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "These certificates expire within " + period + ":\n"
+                            + expiring.stream().map(ListenerVerbs::line).collect(Collectors.joining("\n")));
+        }
+        call.tell(
+                "No certificates are expiring within " + period + ".",
+                Texts.NODES.objectNode().put("result", "ok"));
+    }
+
+    /** Reads a list from the TLS settings of this Java, which nodes have, too. */
+    @FunctionalInterface
+    private interface Part {
+        String[] of(SSLParameters parameters);
+    }
+
+    private static String[] versions(SSLParameters parameters) {
+        return Arrays.stream(parameters.getProtocols())
+                .filter(name -> name.startsWith("TLS"))
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .sorted(Comparator.reverseOrder())
+                .toArray(String[]::new);
+    }
+
+    private static void parameters(Call call, String what, Part part) {
+        List<String> names;
+        try {
+            names = List.of(part.of(SSLContext.getDefault().getDefaultSSLParameters()));
+        } catch (NoSuchAlgorithmException e) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "This Java has no TLS: " + e.getMessage());
+        }
+        call.say("Listing all " + what + " supported by the runtime...");
+        if (call.isJson()) {
+            String key = what.substring(what.indexOf(' ') + 1);
+            call.print(Texts.NODES.objectNode().set(key, Texts.of(names)));
+            return;
+        }
+        names.forEach(call::print);
+    }
+}

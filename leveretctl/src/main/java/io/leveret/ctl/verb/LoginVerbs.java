@@ -1,0 +1,73 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Commands for the counts of authentication attempts. */
+final class LoginVerbs {
+    private static final String GROUP = "Monitoring, observability and health checks";
+    private static final List<String> COUNTS =
+            List.of("protocol", "auth_attempts", "auth_attempts_failed", "auth_attempts_succeeded");
+    private static final List<String> COUNTS_BY_SOURCE = List.of(
+            "remote_address",
+            "username",
+            "protocol",
+            "auth_attempts",
+            "auth_attempts_failed",
+            "auth_attempts_succeeded");
+
+    private LoginVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "list_node_auth_attempt_stats",
+                        GROUP,
+                        "Lists authentication attempts on the target node",
+                        "[--by-source]",
+                        List.of("--by-source"),
+                        0,
+                        0,
+                        LoginVerbs::list),
+                Verb.plain(
+                        "enable_auth_attempt_source_tracking",
+                        GROUP,
+                        "Counts attempts by user and address, as after a start",
+                        call -> track(call, "PUT", "Enabling")),
+                Verb.plain(
+                        "disable_auth_attempt_source_tracking",
+                        GROUP,
+                        "Counts further attempts by protocol only",
+                        call -> track(call, "DELETE", "Disabling")));
+    }
+
+    private static void track(Call call, String method, String doing) {
+        ControlClient.accepted(call.client().ask(method, "/node/login-sources", null));
+        call.say(doing + " authentication attempt source tracking ...");
+    }
+
+    private static void list(Call call) {
+        boolean isBySource = call.has("by-source");
+        String path = ControlClient.path("auth", "attempts", call.node());
+        JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
+        // Scripts expect this line break.
+        call.say("Listing authentication\n attempts for node \"" + call.node() + "\" ...");
+        if (rows.isEmpty()) {
+            call.say("Node " + call.node() + " reported no authentication attempt stats");
+            return;
+        }
+        Listing listing = new Listing(call, isBySource ? COUNTS_BY_SOURCE : COUNTS);
+        rows.forEach(row -> {
+            Map<String, JsonNode> shown = new HashMap<>();
+            row.properties().forEach(each -> shown.put(each.getKey(), each.getValue()));
+            listing.add(shown);
+        });
+        listing.printList();
+    }
+}

@@ -1,0 +1,105 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ClusterSecret;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.control.ControlSignature;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Commands that show how a node was started, and the network of its machine. */
+final class MachineVerbs {
+    private static final String GROUP = "Runtime";
+
+    private MachineVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.plain(
+                        "command_line_arguments",
+                        GROUP,
+                        "Lists the options of the node's Java",
+                        MachineVerbs::arguments),
+                Verb.plain(
+                        "os_env",
+                        GROUP,
+                        "Lists the node's variables of Leveret and RabbitMQ, without secrets",
+                        MachineVerbs::variables),
+                Verb.plain(
+                        "list_network_interfaces",
+                        GROUP,
+                        "Lists the network interfaces of the node",
+                        MachineVerbs::interfaces),
+                Verb.plain("resolver_info", GROUP, "Shows how the node resolves host names", MachineVerbs::resolver),
+                Verb.plain(
+                        "erlang_cookie_sources",
+                        GROUP,
+                        "Shows where this command line finds the secret of the cluster",
+                        MachineVerbs::secretSource),
+                Verb.plain(
+                        "erlang_cookie_hash",
+                        GROUP,
+                        "Prints a hash of that secret, to compare it between machines",
+                        MachineVerbs::secretHash));
+    }
+
+    private static void arguments(Call call) {
+        JsonNode arguments = call.client().get("/node/runtime").path("arguments");
+        call.say("Command line arguments of node " + call.node() + " ...");
+        call.tell(arguments.values().stream().map(Texts::plain).collect(Collectors.joining("\n")), arguments);
+    }
+
+    private static void variables(Call call) {
+        JsonNode variables = call.client().get("/node/runtime").path("variables");
+        call.say("Listing RabbitMQ-specific environment variables defined on node " + call.node() + "...");
+        call.tell(lines(variables, "="), variables);
+    }
+
+    private static void interfaces(Call call) {
+        JsonNode all = call.client().get("/node/interfaces");
+        call.say("Asking node " + call.node() + " to report its network interfaces ...");
+        call.tell(
+                all.properties().stream()
+                        .map(each ->
+                                "\u001b[1mInterface " + each.getKey() + "\u001b[0m\n\n" + lines(each.getValue(), ": "))
+                        .collect(Collectors.joining("\n\n")),
+                all);
+    }
+
+    private static void resolver(Call call) {
+        JsonNode resolver = call.client().get("/node/resolver");
+        call.say("Asking node " + call.node() + " for its effective hostname resolver configuration...");
+        call.tell(lines(resolver, ": "), resolver);
+    }
+
+    /** A line for each member of an object, or for each element if the member is a list. */
+    private static String lines(JsonNode object, String separator) {
+        List<String> lines = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> member : object.properties()) {
+            Iterable<JsonNode> values = member.getValue().isArray() ? member.getValue() : List.of(member.getValue());
+            values.forEach(each -> lines.add(member.getKey() + separator + Texts.plain(each)));
+        }
+        return String.join("\n", lines);
+    }
+
+    private static void secretSource(Call call) {
+        String source = new ClusterSecret(call.environment()).source();
+        call.tell(
+                "The secret of the cluster comes from " + source,
+                Texts.NODES.objectNode().put("source", source));
+    }
+
+    /** Asks no node, because one with another secret would not answer. */
+    private static void secretHash(Call call) {
+        // The plain hash of a long secret is its key for HMAC, so that must not be shown.
+        String marked = "fingerprint of " + new ClusterSecret(call.environment()).read();
+        String hash = ControlSignature.digest(marked.getBytes(StandardCharsets.UTF_8));
+        call.say("Hash of the secret that this command line has ...");
+        call.tell(hash, Texts.NODES.objectNode().put("result", "ok").put("value", hash));
+    }
+}

@@ -1,0 +1,211 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.NodeAddress;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Commands with which a node enters or leaves a cluster: see docs/operating/clustering.md. */
+final class MemberVerbs {
+    private static final String GROUP = "Cluster";
+    private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
+
+    private MemberVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "join_cluster",
+                        GROUP,
+                        "Resets the node, so that its next start joins the cluster of another node",
+                        "[--disc|--ram] [--force] <existing_cluster_member>",
+                        List.of("--disc", "--ram", "--force"),
+                        1,
+                        1,
+                        MemberVerbs::join),
+                new Verb(
+                        "rename_cluster_node",
+                        GROUP,
+                        "Lets the node keep its data under another name",
+                        "<oldnode1> <newnode1> [oldnode2] [newnode2] ...",
+                        List.of(),
+                        2,
+                        Integer.MAX_VALUE,
+                        MemberVerbs::rename),
+                new Verb(
+                        "update_cluster_nodes",
+                        GROUP,
+                        "Lets a stopped node learn the present members from another one",
+                        "<seed_node>",
+                        List.of(),
+                        1,
+                        1,
+                        MemberVerbs::update),
+                new Verb(
+                        "reset",
+                        GROUP,
+                        "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
+                        "[--force]",
+                        List.of("--force"),
+                        0,
+                        0,
+                        call -> reset(call, "reset", "Resetting")),
+                Verb.plain(
+                        "force_reset",
+                        GROUP,
+                        "Deletes the node's data without a word to its cluster",
+                        call -> reset(call, "force_reset", "Forcefully resetting")),
+                new Verb(
+                        "change_cluster_node_type",
+                        GROUP,
+                        "Has no effect, because every node keeps its data on disk",
+                        "<disc | ram>",
+                        List.of(),
+                        1,
+                        1,
+                        MemberVerbs::changeType));
+    }
+
+    /** Fails in the words of RabbitMQ while the broker runs. */
+    static void requireStopped(Call call) {
+        if (!isStopped(call)) {
+            throw new UsageFailure("Error: this command requires the 'rabbit' app to be stopped on the target node. "
+                    + "Stop it with '%s stop_app'.");
+        }
+    }
+
+    private static boolean isStopped(Call call) {
+        return call.client().get("/node/process").path("state").asString("").equals("stopped");
+    }
+
+    private static void join(Call call) {
+        requireStopped(call);
+        NodeAddress other = call.addressOf(call.argument(0));
+        call.say("Clustering node " + call.node() + " with " + other.node());
+        if (other.node().equals(call.node())) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "Error: cannot cluster node with itself: " + call.node());
+        }
+        if (call.has("ram")) {
+            call.print(NO_RAM);
+        }
+        if (change(call, "join_cluster", Map.of("control", other.host() + ":" + other.port()))
+                .has("already_member")) {
+            call.print("The node is already a member of this cluster");
+        }
+    }
+
+    private static void update(Call call) {
+        requireStopped(call);
+        NodeAddress seed = call.addressOf(call.argument(0));
+        call.say("Will seed " + call.node() + " from " + seed.node() + " on next start");
+        change(call, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
+    }
+
+    private static void rename(Call call) {
+        List<String> names = call.arguments().stream()
+                .map(each -> call.addressOf(each).node())
+                .toList();
+        if (names.size() % 2 != 0) {
+            throw UsageFailure.badArgument("Argument list should contain even number of nodes");
+        }
+        requireStopped(call);
+        for (int i = 0; i < names.size(); i += 2) {
+            String from = names.get(i);
+            String to = names.get(i + 1);
+            if (from.equals(call.node())) {
+                change(call, "rename", Map.of("name", to));
+                call.print("End the process of " + from + ", and start it as " + to + " with the same data folder");
+            } else {
+                call.print(
+                        "Renaming " + from
+                                + " has no effect here, because a node tells its new name itself. Run the command there, on one node at a time");
+            }
+        }
+    }
+
+    private static void reset(Call call, String action, String doing) {
+        requireStopped(call);
+        call.say(doing + " node " + call.node() + " ...");
+        change(call, action, Map.of());
+    }
+
+    private static JsonNode change(Call call, String action, Map<String, String> body) {
+        // The node has a time limit of its own, after which it says what was in the way.
+        ControlClient client =
+                call.has("timeout") ? call.client() : call.client().withoutTimeout();
+        JsonNode answer = ControlClient.accepted(client.ask(
+                        "POST", "/node/process/" + action + (call.has("force") ? "?discard=true" : ""), body))
+                .body();
+        answer.path("deleted_queues")
+                .forEach(queue ->
+                        call.print("Deleted queue '" + queue.path("name").asString("") + "' in vhost '"
+                                + queue.path("vhost").asString("") + "', which had no mirror"));
+        answer.path("set_aside").forEach(each -> call.print("Set aside " + SetAsideVerbs.describe(each)));
+        if (!answer.path("set_aside").isEmpty()) {
+            call.say(SetAsideVerbs.advice(call.node()) + ". A restore needs start_app first");
+        }
+        return answer;
+    }
+
+    /** Asks a running node to forget another one. */
+    static void forget(Call call) {
+        boolean isOffline = call.has("offline");
+        if (isOffline && !isStopped(call)) {
+            throw new UsageFailure("Error: this command requires the target node to be stopped.");
+        }
+        JsonNode nodes = isOffline ? Texts.NODES.arrayNode() : call.client().get("/nodes");
+        String name = call.addressOf(call.argument(0)).node();
+        String path =
+                isOffline ? ControlClient.path("node", "process", "members", name) : ControlClient.path("nodes", name);
+        if (call.has("dry-run")) {
+            call.say("Listing what would be lost with node " + name + " ...");
+            printLosses(call, call.client().ask("GET", path + "/only-copies", null));
+            return;
+        }
+        call.say("Removing node " + name + " from the cluster");
+        if (nodes.values().stream()
+                .anyMatch(each -> each.path("name").asString("").equals(name)
+                        && each.path("running").asBoolean(false))) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
+                            + " stop_app' before it can be removed");
+        }
+        printLosses(
+                call,
+                call.client().ask("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "nothing"), null));
+    }
+
+    private static void printLosses(Call call, ControlClient.Answer answer) {
+        if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
+        }
+        for (JsonNode queue : ControlClient.accepted(answer).body().path("only_copies")) {
+            call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
+                    + queue.path("vhost").asString("") + "' "
+                    + switch (queue.path("kind").asString("")) {
+                        case "not_in_sync" -> "loses the messages that its other replicas lack";
+                        case "stale_promotion" ->
+                            "gets a leader that may lack messages, until the node with its whole copy returns";
+                        default -> "is lost: it has no mirror";
+                    });
+        }
+    }
+
+    private static void changeType(Call call) {
+        String type = call.argument(0);
+        if (!List.of("disc", "disk", "ram").contains(type)) {
+            throw UsageFailure.badArgument("The node type must be either disc or ram.");
+        }
+        requireStopped(call);
+        call.print(type.equals("ram") ? NO_RAM : "Node type is already disc");
+    }
+}

@@ -1,0 +1,235 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.NodeUnreachable;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Await;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Commands for nodes and for the whole cluster. */
+final class NodeVerbs {
+    private static final String NODES = "Nodes";
+    private static final String CLUSTER = "Cluster";
+    private static final int AWAIT_SECONDS = 300;
+
+    private NodeVerbs() {}
+
+    static List<Verb> version() {
+        return List.of(Verb.plain("version", "Help", "Displays CLI tools version", NodeVerbs::version));
+    }
+
+    static List<Verb> nodes() {
+        return List.of(
+                new Verb(
+                        "await_startup",
+                        NODES,
+                        "Waits for the node to start",
+                        "[--timeout <timeout>]",
+                        List.of(),
+                        0,
+                        0,
+                        NodeVerbs::awaitStartup),
+                Verb.plain(
+                        "start_app",
+                        NODES,
+                        "Starts the broker on a node whose process is running",
+                        call -> application(call, "start_app", "Starting node " + call.node() + " ...")),
+                Verb.plain(
+                        "stop_app",
+                        NODES,
+                        "Stops the broker, leaving the process running",
+                        call -> application(
+                                call, "stop_app", "Stopping rabbit application on node " + call.node() + " ...")));
+    }
+
+    static List<Verb> cluster() {
+        return List.of(
+                new Verb(
+                        "await_online_nodes",
+                        CLUSTER,
+                        "Waits for <count> nodes to join the cluster",
+                        "<count> [--timeout <timeout>]",
+                        List.of(),
+                        1,
+                        1,
+                        NodeVerbs::awaitNodes),
+                new Verb(
+                        "cluster_status",
+                        CLUSTER,
+                        "Displays all the nodes in the cluster grouped by node type,"
+                                + " together with the currently running nodes",
+                        "[--timeout <timeout>]",
+                        List.of(),
+                        0,
+                        0,
+                        ClusterStatus::print),
+                Verb.plain(
+                        "force_boot",
+                        CLUSTER,
+                        "Forces node to start even if it cannot contact any of its previously known peers",
+                        NodeVerbs::forceBoot),
+                Verb.plain(
+                        "force_boot_report",
+                        CLUSTER,
+                        "Lists what came back, may come twice or was abandoned on this node after a force_boot",
+                        NodeVerbs::forceBootReport),
+                new Verb(
+                        "forget_cluster_node",
+                        CLUSTER,
+                        "Removes a node from the cluster",
+                        "[--offline] [--force] [--dry-run] <existing_cluster_member_node>",
+                        List.of("--offline", "--force", "--dry-run"),
+                        1,
+                        1,
+                        MemberVerbs::forget));
+    }
+
+    static List<Verb> settings() {
+        String group = "Configuration and Environment";
+        return List.of(
+                new Verb(
+                        "set_cluster_name",
+                        group,
+                        "Sets the cluster name",
+                        "<name>",
+                        List.of(),
+                        1,
+                        1,
+                        NodeVerbs::setClusterName),
+                new Verb(
+                        "set_disk_free_limit",
+                        group,
+                        "Sets the disk_free_limit setting",
+                        "<disk_limit> | mem_relative <fraction>",
+                        List.of(),
+                        1,
+                        2,
+                        Thresholds::setDisk),
+                new Verb(
+                        "set_vm_memory_high_watermark",
+                        group,
+                        "Sets the vm_memory_high_watermark setting",
+                        "<fraction> | absolute <value>",
+                        List.of(),
+                        1,
+                        2,
+                        Thresholds::setMemory));
+    }
+
+    static List<Verb> deprecated() {
+        return List.of(Verb.plain(
+                "node_health_check",
+                "Deprecated",
+                "DEPRECATED. Performs health checks on a fully booted node",
+                NodeVerbs::healthCheck));
+    }
+
+    private static void version(Call call) {
+        String version = NodeVerbs.class.getPackage().getImplementationVersion();
+        call.print(version == null ? "unknown" : version);
+    }
+
+    static void ping(Call call) {
+        call.say("Will ping " + call.node() + ". This only checks if the OS process is running and registered with"
+                + " epmd. Timeout: 60000 ms.");
+        try {
+            call.client().ask("GET", "/node", null);
+        } catch (NodeUnreachable e) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "Failed to connect and authenticate to " + call.node() + " in 60000 ms");
+        }
+        call.print("Ping succeeded");
+    }
+
+    private static void application(Call call, String action, String sentence) {
+        Answer answer = call.client().ask("GET", "/node/process", null);
+        ControlClient.accepted(answer);
+        call.say(sentence);
+        ControlClient.accepted(call.client().ask("POST", "/node/process/" + action, null));
+    }
+
+    private static void awaitStartup(Call call) {
+        boolean isUp = Await.until(Await.seconds(call, AWAIT_SECONDS), () -> {
+            try {
+                return call.client()
+                        .ask("GET", "/node/process", null)
+                        .body()
+                        .path("state")
+                        .asString("")
+                        .equals("running");
+            } catch (NodeUnreachable e) {
+                return false;
+            }
+        });
+        if (!isUp) {
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE, "timed out while waiting for node " + call.node() + " to start");
+        }
+    }
+
+    /** A node may wait at its start for the same nodes as the caller. */
+    private static boolean isStarting(Call call) {
+        return call.client().state().equals("starting");
+    }
+
+    private static void awaitNodes(Call call) {
+        if (!call.argument(0).matches("[0-9]{1,6}")) {
+            throw UsageFailure.badArgument("the count must be a positive integer");
+        }
+        int count = Integer.parseInt(call.argument(0));
+        call.say("Will wait for at least " + count + " nodes to join the cluster of " + call.node() + ". Timeout: "
+                + Await.seconds(call, AWAIT_SECONDS) + " seconds.");
+        boolean isEnough = Await.until(
+                Await.seconds(call, AWAIT_SECONDS),
+                () -> !isStarting(call)
+                        && call.client().get("/nodes").values().stream()
+                                        .filter(node -> node.path("running").asBoolean(false))
+                                        .count()
+                                >= count);
+        if (!isEnough) {
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE,
+                    "Error: timed out while waiting. Not enough nodes joined " + call.node() + "'s cluster.");
+        }
+    }
+
+    private static void forceBoot(Call call) {
+        MemberVerbs.requireStopped(call);
+        ControlClient.accepted(call.client().ask("POST", "/node/process/force_boot", null));
+    }
+
+    private static void forceBootReport(Call call) {
+        JsonNode lines = call.client().get("/node/process/force_boot");
+        call.say("Listing what became of the queues of " + call.node() + " after force_boot ...");
+        List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
+        Listing listing = new Listing(call, columns);
+        lines.forEach(line -> listing.add(columns.stream().collect(Collectors.toMap(each -> each, line::path))));
+        listing.printStream();
+    }
+
+    private static void setClusterName(Call call) {
+        call.client().get("/node");
+        call.say("Setting cluster name to " + call.argument(0) + " ...");
+        ControlClient.accepted(call.client()
+                .ask("PUT", "/cluster-name", Texts.NODES.objectNode().put("name", call.argument(0))));
+    }
+
+    private static void healthCheck(Call call) {
+        JsonNode node = call.client().get("/node");
+        call.say("Timeout: 70 seconds ...");
+        call.say("Checking health of node " + call.node() + " ...");
+        if (!node.path("state").asString("").equals("running")) {
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE, "the node is " + node.path("state").asString("not running"));
+        }
+        call.print("Health check passed");
+    }
+}

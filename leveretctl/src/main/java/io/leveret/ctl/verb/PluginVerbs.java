@@ -1,0 +1,190 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.Plugins;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The commands of rabbitmq-plugins. What plugins add to RabbitMQ is part of Leveret, so the set of plugins never changes:
+ * enabling one of them succeeds, and disabling one is refused.
+ */
+final class PluginVerbs {
+    private static final String GROUP = "Plugin Management";
+    private static final String NAMES = "<plugin> [<plugin> ...] [--offline | --online]";
+    private static final List<String> MODES = List.of("--offline", "--online", "--all");
+
+    /** The plugins of RabbitMQ whose functions Leveret has. */
+    private static final List<String> PARTS = Plugins.BUILT_IN;
+
+    private PluginVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "list",
+                        GROUP,
+                        "Lists plugins and their state",
+                        "[--enabled|-E] [--implicitly-enabled|-e] [--minimal|-m] [--verbose|-v] [<pattern>]",
+                        List.of("--enabled|-E", "--implicitly-enabled|-e", "--minimal|-m", "--verbose|-v"),
+                        0,
+                        1,
+                        PluginVerbs::list),
+                new Verb(
+                        "directories",
+                        GROUP,
+                        "Says that there are no plugin directories",
+                        "[--offline | --online]",
+                        List.of("--offline", "--online"),
+                        0,
+                        0,
+                        PluginVerbs::directories),
+                several("enable", "Enables one or more plugins", 0, PluginVerbs::enable),
+                several("disable", "Disables one or more plugins", 0, PluginVerbs::disable),
+                several("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::enable),
+                several("is_enabled", "Health check that these plugins are enabled", 1, PluginVerbs::check));
+    }
+
+    private static Verb several(String name, String summary, int argumentsMin, Verb.Action action) {
+        return new Verb(name, GROUP, summary, NAMES, MODES, argumentsMin, Verb.ANY_NUMBER, action);
+    }
+
+    private static void list(Call call) {
+        String pattern = call.arguments().isEmpty() ? ".*" : call.argument(0);
+        List<String> names =
+                PARTS.stream().filter(name -> isLike(name, pattern)).toList();
+        JsonNode version = call.client().get("/overview").path("rabbitmq_version");
+        call.say("Listing plugins with pattern \"" + pattern + "\" ...");
+        if (call.isJson()) {
+            var json = Texts.NODES.objectNode();
+            json.put("format", call.has("minimal") ? "minimal" : "normal");
+            var plugins = json.putArray("plugins");
+            for (String name : names) {
+                ObjectNode plugin = plugins.addObject();
+                plugin.put("enabled", "enabled").put("name", name).put("running", true);
+                plugin.set("running_version", version);
+                plugin.set("version", version);
+            }
+            call.print(json.put("status", "running"));
+            return;
+        }
+        if (call.has("minimal")) {
+            names.forEach(call::print);
+            return;
+        }
+        call.say(" Configured: E = explicitly enabled; e = implicitly enabled");
+        call.say(" | Status: * = running on " + call.node());
+        call.say(" |/");
+        int width = names.stream().mapToInt(String::length).max().orElse(0);
+        names.forEach(
+                name -> call.print("[E*] " + name + " ".repeat(width - name.length() + 1) + version.asString("")));
+    }
+
+    private static void directories(Call call) {
+        if (call.isJson()) {
+            call.print(Texts.NODES
+                    .objectNode()
+                    .putNull("plugins_dir")
+                    .putNull("plugins_expand_dir")
+                    .putNull("enabled_plugins_file"));
+            return;
+        }
+        call.say("Listing plugin directories used by node " + call.node());
+        call.print("Plugin archives directory: (none)");
+        call.print("Plugin expansion directory: (none)");
+        call.print("Enabled plugins file: (none)");
+        call.say("The plugins are part of Leveret, and always enabled.");
+    }
+
+    private static boolean isLike(String name, String pattern) {
+        try {
+            return Pattern.compile(pattern).matcher(name).find();
+        } catch (PatternSyntaxException e) {
+            throw UsageFailure.badArgument("'" + pattern + "' is not a regular expression: " + e.getDescription());
+        }
+    }
+
+    private static void enable(Call call) {
+        announce(call, "Enabling");
+        String missing = call.arguments().stream()
+                .filter(name -> !PARTS.contains(name))
+                .map(name -> ":" + name)
+                .collect(Collectors.joining(", "));
+        if (!missing.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE,
+                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not have what this plugin adds. '"
+                            + call.program() + " list' shows what it has.");
+        }
+        unchanged(call);
+    }
+
+    private static void disable(Call call) {
+        announce(call, "Disabling");
+        List<String> fixed = call.has("all")
+                ? PARTS
+                : call.arguments().stream().filter(PARTS::contains).toList();
+        if (!fixed.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", fixed));
+        }
+        unchanged(call);
+    }
+
+    private static void announce(Call call, String doing) {
+        // Dockerfiles and installers enable plugins before any node runs.
+        if (call.has("online")) {
+            call.client().get("/node");
+        }
+        call.say(doing + " plugins on node " + call.node() + ":");
+        call.arguments().forEach(call::say);
+    }
+
+    private static void unchanged(Call call) {
+        if (call.isJson()) {
+            var json = Texts.NODES.objectNode().put("mode", "online");
+            json.set("set", Texts.of(PARTS));
+            json.putArray("started");
+            json.putArray("stopped");
+            call.print(json);
+            return;
+        }
+        call.say("The following plugins have been configured:");
+        PARTS.forEach(name -> call.say("  " + name));
+        call.say("Applying plugin configuration to " + call.node() + "...");
+        call.say("Plugin configuration unchanged.");
+    }
+
+    private static void check(Call call) {
+        call.client().get("/node");
+        List<String> asked = call.arguments();
+        call.say("Asking node " + call.node() + " if " + plugins(asked) + " enabled...");
+        List<String> missing =
+                asked.stream().filter(name -> !PARTS.contains(name)).toList();
+        if (!missing.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    capital(plugins(missing)) + " not enabled on node " + call.node()
+                            + ". Enabled plugins and dependencies: " + String.join(", ", PARTS));
+        }
+        String sentence = capital(plugins(asked)) + " enabled on node " + call.node();
+        call.tell(sentence, Texts.NODES.objectNode().put("message", sentence).put("result", "ok"));
+    }
+
+    private static String plugins(List<String> names) {
+        return names.size() == 1 ? "plugin " + names.get(0) + " is" : "plugins " + String.join(", ", names) + " are";
+    }
+
+    private static String capital(String sentence) {
+        return Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
+    }
+}

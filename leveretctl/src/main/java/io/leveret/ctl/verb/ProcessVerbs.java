@@ -1,0 +1,179 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.NodeUnreachable;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Await;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.settings.RabbitMqSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Commands that stop the process of a node, or wait for it. They work on the machine or in the container of the node,
+ * because they use the id of its process.
+ */
+final class ProcessVerbs {
+    private static final String GROUP = "Nodes";
+    private static final int AWAIT_SECONDS = 300;
+    /** A part of the command line of every node. It tells a node from another program with the same process id. */
+    private static final String PROGRAM = "node-service";
+
+    private ProcessVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "shutdown",
+                        GROUP,
+                        "Stops the process of a node on this machine, and waits until it has ended",
+                        "[--no-wait]",
+                        List.of("--wait", "--no-wait"),
+                        0,
+                        0,
+                        call -> stop(call, !call.has("no-wait"))),
+                new Verb(
+                        "stop",
+                        GROUP,
+                        "Stops the process of a node on this machine. With a pid file, waits until it has ended",
+                        "[--idempotent] [<pidfile>]",
+                        List.of("--idempotent"),
+                        0,
+                        1,
+                        ProcessVerbs::stop),
+                new Verb(
+                        "wait",
+                        GROUP,
+                        "Waits until a node on this machine runs, as long as its process exists",
+                        "[<pidfile>] [--pid|-P <pid>] [--timeout <timeout>]",
+                        List.of("--pid|-P="),
+                        0,
+                        1,
+                        ProcessVerbs::await));
+    }
+
+    private static void stop(Call call) {
+        try {
+            stop(call, !call.arguments().isEmpty());
+        } catch (NodeUnreachable e) {
+            if (!call.has("idempotent")) {
+                throw e;
+            }
+            call.print("Node " + call.node() + " is no longer running");
+        }
+    }
+
+    private static void stop(Call call, boolean isAwaited) {
+        ProcessHandle process = running(call);
+        call.say("Stopping and halting node " + call.node() + " ...");
+        process.destroy();
+        if (isAwaited && !Await.until(Await.seconds(call, AWAIT_SECONDS), () -> !process.isAlive())) {
+            throw CtlFailure.error(
+                    CtlFailure.TIMED_OUT, "process " + process.pid() + " of node " + call.node() + " still runs");
+        }
+    }
+
+    /** The process of the node, by a pid file or by what the node says. */
+    private static ProcessHandle running(Call call) {
+        String pid = call.arguments().isEmpty()
+                ? toldPid(call)
+                : pidIn(Path.of(call.argument(0)))
+                        .orElseThrow(() -> CtlFailure.error(
+                                CtlFailure.UNAVAILABLE, "there is no process id in " + call.argument(0)));
+        return process(pid)
+                .filter(process -> isNode(process.pid()))
+                .orElseThrow(() -> CtlFailure.error(
+                        CtlFailure.UNAVAILABLE,
+                        "node " + call.node() + " has the process id " + pid + ", and no process of this machine is a"
+                                + " node with that id. Run the command where the node runs."));
+    }
+
+    private static String toldPid(Call call) {
+        ControlClient.Answer answer = call.client().ask("GET", "/node/runtime", null);
+        if (answer.isMissing()) { // a node of release 0.2.0, which tells only while its broker runs
+            return call.client()
+                    .get(ControlClient.path("nodes", call.node()))
+                    .path("os_pid")
+                    .asString("");
+        }
+        String host = ControlClient.accepted(answer).body().path("host").asString("");
+        // In containers all nodes have the same process id, so this would stop the wrong one.
+        if (!host.equals(RabbitMqSettings.hostName())) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
+        }
+        return answer.body().path("pid").asString("");
+    }
+
+    private static Optional<ProcessHandle> process(String pid) {
+        return pid.matches("[1-9][0-9]{0,9}") ? ProcessHandle.of(Long.parseLong(pid)) : Optional.empty();
+    }
+
+    private static boolean isNode(long pid) {
+        try {
+            return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains(PROGRAM);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Optional<String> pidIn(Path file) {
+        try {
+            return Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void await(Call call) {
+        String given = call.option("pid");
+        if (given == null && call.arguments().isEmpty()) {
+            throw new UsageFailure("Error (argument validation): \"No pid or pidfile specified\"");
+        }
+        int seconds = Await.seconds(call, AWAIT_SECONDS);
+        String pid = given == null ? pidOnceWritten(call, seconds) : given;
+        call.say("Waiting for node '" + call.node() + "' while OS process '" + pid + "' is running");
+        boolean isUp = Await.until(seconds, () -> {
+            if (process(pid).isEmpty()) {
+                throw CtlFailure.error(CtlFailure.UNAVAILABLE, "process_not_running");
+            }
+            return isRunning(call);
+        });
+        if (!isUp) {
+            throw timedOut(call, seconds);
+        }
+        call.say("Applications 'rabbit_and_plugins' are running on node '" + call.node() + "'");
+    }
+
+    private static String pidOnceWritten(Call call, int seconds) {
+        Path file = Path.of(call.argument(0));
+        call.say("Waiting for pid file '" + file + "' to appear");
+        if (!Await.until(seconds, () -> pidIn(file).isPresent())) {
+            throw timedOut(call, seconds);
+        }
+        String pid = pidIn(file).orElse("");
+        call.say("pid is " + pid);
+        return pid;
+    }
+
+    private static CtlFailure timedOut(Call call, int seconds) {
+        return new CtlFailure(
+                CtlFailure.TIMED_OUT,
+                "Error: operation wait on node " + call.node() + " timed out. Timeout value used: " + seconds * 1000L);
+    }
+
+    private static boolean isRunning(Call call) {
+        try {
+            JsonNode state = call.client().ask("GET", "/node/process", null).body();
+            return state.path("state").asString("").equals("running");
+        } catch (NodeUnreachable e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands that synchronise, purge, delete and rebalance queues. */
+final class QueueVerbs {
+    private static final String QUEUE_USAGE = "[--vhost <vhost>] <queue>";
+
+    private QueueVerbs() {}
+
+    static List<Verb> replication() {
+        return List.of(
+                new Verb(
+                        "cancel_sync_queue",
+                        "Replication",
+                        "Instructs a synchronising mirrored queue to stop synchronising itself",
+                        QUEUE_USAGE,
+                        List.of(),
+                        1,
+                        1,
+                        QueueVerbs::cancelSync),
+                new Verb(
+                        "sync_queue",
+                        "Replication",
+                        "Instructs a mirrored queue with unsynchronised mirrors (follower replicas) to synchronise them",
+                        QUEUE_USAGE,
+                        List.of(),
+                        1,
+                        1,
+                        QueueVerbs::sync),
+                new Verb(
+                        "trace_message",
+                        "Replication",
+                        "Shows what the confirm of the next message of a queue waits for, with times",
+                        QUEUE_USAGE,
+                        List.of(),
+                        1,
+                        1,
+                        QueueVerbs::trace),
+                new Verb(
+                        "rebalance",
+                        "Replication",
+                        "Spreads the leaders of queues evenly over the nodes",
+                        "[all] [--by <number | load>] [--vhost-pattern <pattern>] [--queue-pattern <pattern>]",
+                        List.of("--by=", "--vhost-pattern=", "--queue-pattern="),
+                        0,
+                        1,
+                        QueueVerbs::rebalance));
+    }
+
+    static List<Verb> queues() {
+        return List.of(
+                new Verb(
+                        "delete_queue",
+                        "Queues",
+                        "Deletes a queue",
+                        "[--vhost <vhost>] <queue> [--if-empty|-e] [--if-unused|-u] [--timeout <timeout>]",
+                        List.of("--if-empty", "--if-unused"),
+                        1,
+                        1,
+                        QueueVerbs::delete),
+                new Verb(
+                        "purge_queue",
+                        "Queues",
+                        "Purges a queue (removes all messages in it)",
+                        "<queue> [--timeout <timeout>]",
+                        List.of(),
+                        1,
+                        1,
+                        QueueVerbs::purge));
+    }
+
+    private static String path(Call call, String... more) {
+        return ControlClient.path("queues", call.vhost(), call.argument(0)) + ControlClient.path(more);
+    }
+
+    private static String named(Call call, String preposition) {
+        return "queue '" + call.argument(0) + "' " + preposition + " vhost '" + call.vhost() + "'";
+    }
+
+    private static void sync(Call call) {
+        Answer queue = call.client().ask("GET", path(call), null);
+        call.say("Synchronising " + named(call, "in") + " ...");
+        JsonNode view = ControlClient.accepted(queue).body();
+        if (!view.has("slave_nodes")) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "not_mirrored");
+        }
+        ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("sync")));
+    }
+
+    private static void cancelSync(Call call) {
+        Answer queue = call.client().ask("GET", path(call), null);
+        call.say("Stopping synchronising " + named(call, "in") + " ...");
+        boolean isSyncing = ControlClient.accepted(queue).body().path("replication").path("replicas").values().stream()
+                .anyMatch(replica -> replica.has("sync"));
+        if (!isSyncing) {
+            call.print("not_syncing");
+            return;
+        }
+        ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("cancel_sync")));
+    }
+
+    private static void trace(Call call) {
+        call.say("Waiting for the next message of " + named(call, "in") + " ...");
+        JsonNode steps = ControlClient.accepted(call.client().ask("GET", path(call, "trace"), null))
+                .body()
+                .path("steps");
+        if (steps.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "No message came. Run this while a client publishes to the queue");
+        }
+        if (call.isJson()) {
+            call.print(steps);
+            return;
+        }
+        for (JsonNode each : steps) {
+            JsonNode micros = each.path("micros");
+            String time =
+                    micros.isNumber() ? String.format(Locale.ROOT, "%.3f ms", micros.asLong() / 1000.0) : "not yet";
+            call.print("%12s  %s  %s"
+                    .formatted(
+                            time,
+                            each.path("node").asString(),
+                            each.path("what").asString()));
+        }
+    }
+
+    private static ObjectNode action(String word) {
+        return Texts.NODES.objectNode().put("action", word);
+    }
+
+    private static void rebalance(Call call) {
+        call.client().get("/node");
+        call.say("Rebalancing the leaders of queues ...");
+        String query = Stream.of("by", "vhost-pattern", "queue-pattern")
+                .filter(call::has)
+                .map(name -> name + "=" + ControlClient.encoded(call.options().getOrDefault(name, "")))
+                .collect(Collectors.joining("&"));
+        ControlClient.accepted(
+                call.client().ask("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
+    }
+
+    private static void delete(Call call) {
+        Answer queue = call.client().ask("GET", path(call), null);
+        String condition = (call.has("if-empty") ? " if queue is empty" : "")
+                + (call.has("if-empty") && call.has("if-unused") ? " and" : "")
+                + (call.has("if-unused") ? " if queue is unused" : "");
+        call.say("Deleting " + named(call, "on") + condition + " ...");
+        if (queue.isMissing()) {
+            throw CtlFailure.error(CtlFailure.USAGE, "Queue not found");
+        }
+        long ready = ControlClient.accepted(queue).body().path("messages_ready").asLong(0);
+        String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
+        Answer answer = call.client().ask("DELETE", path(call) + query, null);
+        if (answer.isMissing()) {
+            throw CtlFailure.error(CtlFailure.USAGE, "Queue not found");
+        }
+        if (answer.reason().contains("not empty")) {
+            throw CtlFailure.error(CtlFailure.USAGE, "Queue is not empty");
+        }
+        if (answer.reason().contains("in use")) {
+            throw CtlFailure.error(CtlFailure.USAGE, "Queue is in use");
+        }
+        ControlClient.accepted(answer);
+        call.say("Queue was successfully deleted with " + ready + " ready messages");
+    }
+
+    private static void purge(Call call) {
+        call.client().get("/node");
+        call.say("Purging " + named(call, "in") + " ...");
+        ControlClient.accepted(call.client().ask("DELETE", path(call, "contents"), null));
+    }
+}

@@ -1,0 +1,101 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.backup.QueuePages;
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Commands that RabbitMQ has for quorum queues. Here they work for every queue. */
+final class QuorumVerbs {
+    private static final String GROUP = "Queues";
+    private static final int SHOWN_BYTES_MAX = 1_000;
+
+    private QuorumVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "peek",
+                        GROUP,
+                        "Shows a message, and leaves the queue as it is. Position 1 is the oldest one, also if it is unacked",
+                        "[--vhost <vhost>] <queue> <position>",
+                        List.of(),
+                        2,
+                        2,
+                        QuorumVerbs::peek),
+                new Verb(
+                        "quorum_status",
+                        GROUP,
+                        "Lists the leader and the mirrors of a queue",
+                        "[--vhost <vhost>] <queue>",
+                        List.of(),
+                        1,
+                        1,
+                        QuorumVerbs::status));
+    }
+
+    private static JsonNode queue(Call call) {
+        return call.client().get(ControlClient.path("queues", call.vhost(), call.argument(0)));
+    }
+
+    private static void status(Call call) {
+        call.say("Status of quorum queue " + call.argument(0) + " on node " + call.node() + " ...");
+        List<String> columns = List.of("node", "role", "state");
+        Listing listing = new Listing(call, columns);
+        for (JsonNode replica : queue(call).path("replication").path("replicas")) {
+            listing.add(columns.stream().collect(Collectors.toMap(each -> each, replica::path)));
+        }
+        listing.printList();
+    }
+
+    private static void peek(Call call) {
+        if (!call.argument(1).matches("[1-9][0-9]{0,8}")) {
+            throw UsageFailure.badArgument("the position must be a positive integer");
+        }
+        call.say("Peeking at queue " + call.argument(0) + " at position " + call.argument(1) + " on node " + call.node()
+                + " ...");
+        queue(call); // fails if there is none
+        QueuePages pages = new QueuePages(call, call.vhost(), call.argument(0), "Nothing was changed.");
+        int index = Integer.parseInt(call.argument(1)) - 1;
+        while (pages.hasNext()) {
+            JsonNode page = pages.next();
+            if (index < page.size()) {
+                show(call, page.path(index));
+                return;
+            }
+            index -= page.size();
+        }
+        throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Target queue does not have a message at that position");
+    }
+
+    private static void show(Call call, JsonNode message) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        message.path("body")
+                .forEach(piece -> body.writeBytes(Base64.getDecoder().decode(piece.asString(""))));
+        String payload =
+                new String(body.toByteArray(), 0, Math.min(body.size(), SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
+        Listing listing = new Listing(call, List.of("exchange", "routing_key", "payload_bytes", "payload"));
+        listing.add(Map.of(
+                "exchange", printable(message.path("exchange").asString("")),
+                "routing_key", printable(message.path("key").asString("")),
+                "payload_bytes", Texts.of(body.size()),
+                "payload", printable(payload)));
+        listing.printList();
+    }
+
+    /** A publisher must not control the operator's terminal. */
+    private static JsonNode printable(String text) {
+        return Texts.of(text.replaceAll("\\p{Cc}", "?"));
+    }
+}

@@ -1,0 +1,174 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Await;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands for the messages that a node has set aside: see docs/operating/recovery.md. */
+final class SetAsideVerbs {
+    private static final String GROUP = "Cluster";
+    private static final String LIST = "/node/process/set-aside";
+    private static final int AWAIT_SECONDS = 60;
+    /** What has held up one queue for a minute, such as an alarm, may hold up a thousand. */
+    private static final int AWAIT_AGAIN_SECONDS = 5;
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+    private static final long PROGRESS_EVERY = 100_000;
+
+    private SetAsideVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.plain(
+                        "list_set_aside", GROUP, "Lists the messages that the node has set aside", SetAsideVerbs::list),
+                new Verb(
+                        "restore_set_aside",
+                        GROUP,
+                        "Puts messages that the node has set aside back into their queue, or into another one",
+                        "[--queue <queue> [--vhost <vhost>]] (--all | <id> ...)",
+                        List.of("--all", "--queue="),
+                        0,
+                        Verb.ANY_NUMBER,
+                        SetAsideVerbs::restore),
+                new Verb(
+                        "discard_set_aside",
+                        GROUP,
+                        "Deletes messages that the node has set aside",
+                        "(--all | <id> ...)",
+                        List.of("--all"),
+                        0,
+                        Verb.ANY_NUMBER,
+                        SetAsideVerbs::discard));
+    }
+
+    /** As in "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */
+    static String describe(JsonNode entry) {
+        long messages = entry.path("messages").asLong(0);
+        return messages + (messages == 1 ? " message of " : " messages of ")
+                + (entry.hasNonNull("name") ? queue(entry) : "an unknown queue") + " (id " + id(entry) + ")";
+    }
+
+    private static String queue(JsonNode named) {
+        String queue = "queue '" + named.path("name").asString("") + "' in vhost '"
+                + named.path("vhost").asString("") + "'";
+        // Clients choose the names, and a line break would forge a line of cluster_status.
+        return CONTROL.matcher(queue)
+                .replaceAll(each -> "\\\\x%02x".formatted((int) each.group().charAt(0)));
+    }
+
+    private static String id(JsonNode entry) {
+        return entry.path("id").asString("");
+    }
+
+    /** What an operator does about the messages that a node has set aside. */
+    static String advice(String node) {
+        return "Run 'leveretctl -n " + node
+                + " restore_set_aside --all' to bring them back, or discard_set_aside to delete them";
+    }
+
+    private static void list(Call call) {
+        JsonNode entries = call.client().get(LIST);
+        call.say("Listing the messages that " + call.node() + " has set aside ...");
+        List<String> columns = List.of("id", "vhost", "name", "messages", "message_bytes", "since", "reason");
+        Listing listing = new Listing(call, columns);
+        entries.forEach(entry -> listing.add(columns.stream().collect(Collectors.toMap(each -> each, entry::path))));
+        listing.printStream();
+    }
+
+    /** All ids are checked before anything changes. */
+    private static List<JsonNode> chosen(Call call) {
+        if (call.has("all") != call.arguments().isEmpty()) {
+            throw UsageFailure.badArgument("Give either --all, or ids from list_set_aside");
+        }
+        if (call.has("vhost") && !call.has("queue")) {
+            throw UsageFailure.badArgument("--vhost does not select messages. Give their ids from list_set_aside");
+        }
+        Map<String, JsonNode> byId = new LinkedHashMap<>();
+        call.client().get(LIST).forEach(each -> byId.put(id(each), each));
+        for (String each : call.arguments()) {
+            if (!byId.containsKey(each)) {
+                throw CtlFailure.error(
+                        CtlFailure.DATA,
+                        "Node " + call.node() + " has set nothing aside under the id '" + each
+                                + "'. See list_set_aside");
+            }
+        }
+        if (byId.isEmpty()) {
+            call.say("Node " + call.node() + " has set nothing aside");
+        }
+        return call.has("all")
+                ? List.copyOf(byId.values())
+                : call.arguments().stream().distinct().map(byId::get).toList();
+    }
+
+    private static void discard(Call call) {
+        for (JsonNode each : chosen(call)) {
+            ControlClient.accepted(call.client().ask("DELETE", LIST + ControlClient.path(id(each)), null));
+            call.say("Deleted " + describe(each));
+        }
+    }
+
+    private static void restore(Call call) {
+        List<JsonNode> entries = chosen(call);
+        call.client().get("/node");
+        List<String> failures = new ArrayList<>();
+        int seconds = Await.seconds(call, AWAIT_SECONDS);
+        for (JsonNode each : entries) {
+            ControlClient.Answer last = restore(call, each, seconds);
+            seconds = isFinal(last) ? seconds : Math.min(seconds, AWAIT_AGAIN_SECONDS);
+            if (last.isOk()) {
+                call.say("Restored " + describe(each) + (call.has("queue") ? " to " + queue(last.body()) : ""));
+            } else {
+                failures.add("Cannot restore " + describe(each) + ": " + last.reason());
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    String.join("\n", failures)
+                            + "\nThese stay set aside. Another run adds only the messages that are missing.");
+        }
+    }
+
+    private static boolean isFinal(ControlClient.Answer answer) {
+        return answer.status() < HttpURLConnection.HTTP_UNAVAILABLE;
+    }
+
+    private static ControlClient.Answer restore(Call call, JsonNode entry, int seconds) {
+        String path = ControlClient.path("node", "set-aside", id(entry), "restore");
+        ObjectNode first = Texts.NODES.objectNode();
+        JsonNode step = call.has("queue") ? first.put("vhost", call.vhost()).put("name", call.option("queue")) : first;
+        long told = 0;
+        while (true) {
+            JsonNode request = step;
+            ControlClient.Answer answer = call.client().ask("POST", path, request);
+            if (!isFinal(answer)) {
+                call.say("Waiting up to " + seconds + " s: " + answer.reason());
+                answer = Await.result(seconds, () -> call.client().ask("POST", path, request), SetAsideVerbs::isFinal);
+            }
+            step = answer.body();
+            if (!answer.isOk() || step.path("done").asBoolean(false)) {
+                return answer;
+            }
+            long restored = step.path("next").path("messages").asLong(0);
+            if (restored - told >= PROGRESS_EVERY) {
+                told = restored;
+                call.say("At message " + restored + " of " + describe(entry) + " ...");
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Commands for shovels. {@code set_parameter shovel} creates one. */
+final class ShovelVerbs {
+    private static final String GROUP = "Shovel plugin";
+    private static final String USAGE = "[--vhost <vhost>] <name>";
+
+    private ShovelVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb("delete_shovel", GROUP, "Deletes a Shovel", USAGE, List.of(), 1, 1, ShovelVerbs::delete),
+                new Verb(
+                        "restart_shovel",
+                        GROUP,
+                        "Restarts a dynamic Shovel",
+                        USAGE,
+                        List.of(),
+                        1,
+                        1,
+                        ShovelVerbs::restart),
+                new Verb(
+                        "shovel_status",
+                        GROUP,
+                        "Displays status of Shovel on a node",
+                        "[--no-table-headers] [--timeout <timeout>]",
+                        List.of(),
+                        0,
+                        0,
+                        ShovelVerbs::status));
+    }
+
+    private static void delete(Call call) {
+        call.say("Deleting shovel " + call.argument(0) + " in vhost " + call.vhost());
+        checked(
+                call,
+                call.client()
+                        .ask(
+                                "DELETE",
+                                ControlClient.path("parameters", "shovel", call.vhost(), call.argument(0)),
+                                null));
+    }
+
+    private static void restart(Call call) {
+        call.say("Restarting dynamic Shovel " + call.argument(0) + " in virtual host " + call.vhost() + " ...");
+        checked(
+                call,
+                call.client()
+                        .ask("POST", ControlClient.path("shovels", call.vhost(), call.argument(0), "restart"), null));
+    }
+
+    private static void checked(Call call, Answer answer) {
+        if (answer.isMissing()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "Shovel with the given name was not found in virtual host '" + call.vhost() + "'");
+        }
+        ControlClient.accepted(answer);
+    }
+
+    private static void status(Call call) {
+        JsonNode shovels = call.client().get("/shovels");
+        call.say("Shovel status on node " + call.node() + " ...");
+        Listing listing = new Listing(
+                call,
+                List.of("name", "vhost", "type", "state", "source", "destination", "node", "last_changed", "reason"));
+        shovels.forEach(each -> listing.add(Map.of(
+                "name", each.path("name"),
+                "vhost", each.path("vhost"),
+                "type", each.path("type"),
+                "state", each.path("state"),
+                "source", each.path("src_uri"),
+                "destination", each.path("dest_uri"),
+                "node", each.path("node"),
+                "last_changed", each.path("timestamp"),
+                "reason", each.path("reason"))));
+        listing.printList();
+    }
+}

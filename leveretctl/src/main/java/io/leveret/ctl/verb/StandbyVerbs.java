@@ -1,0 +1,126 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Verb;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** The command for a cluster that follows another one. Each link is a shovel from the queue of copies over there. */
+final class StandbyVerbs {
+    private static final String COPIES = "amq.standby";
+    private static final String NAME = "standby";
+    private static final List<String> COLUMNS = List.of(
+            "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
+
+    private StandbyVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(new Verb(
+                NAME,
+                "Standby cluster",
+                "Follows another cluster, shows how far behind this one is, or makes this one active",
+                "(follow <amqp_uri>[,<amqp_uri> ...] <http_uri> | status | promote) [--vhost <vhost>]",
+                List.of(),
+                1,
+                3,
+                StandbyVerbs::run));
+    }
+
+    private static void run(Call call) {
+        String what = call.argument(0);
+        if (what.equals("follow") && call.arguments().size() == 3) {
+            follow(call);
+        } else if (what.equals("status") && call.arguments().size() == 1) {
+            status(call);
+        } else if (what.equals("promote") && call.arguments().size() == 1) {
+            promote(call);
+        } else {
+            throw UsageFailure.badArgument("give follow with two addresses, status, or promote");
+        }
+    }
+
+    private static void follow(Call call) {
+        String vhost = call.vhost();
+        String path = ControlClient.path(vhost);
+        Map<String, Object> link = new LinkedHashMap<>();
+        link.put(
+                "src-uri",
+                Arrays.stream(call.argument(1).split(","))
+                        .map(uri -> uri + path)
+                        .toList());
+        link.put("src-queue", COPIES);
+        link.put("src-definitions-uri", call.argument(2));
+        link.put("dest-uri", "amqp://" + path);
+        if (call.client().ask("GET", ControlClient.path("vhosts", vhost), null).isMissing()) {
+            ControlClient.accepted(call.client().ask("PUT", ControlClient.path("vhosts", vhost), Map.of()));
+        }
+        ControlClient.accepted(call.client()
+                .ask("PUT", ControlClient.path("parameters", "shovel", vhost, NAME), Map.of("value", link)));
+        call.say("This cluster follows the other one in virtual host '" + vhost + "'. 'standby status' tells how far.");
+    }
+
+    /** The links of the cluster, with what their nodes tell of them. */
+    private static List<JsonNode> links(Call call) {
+        List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
+        return call.client().get("/parameters/shovel").values().stream()
+                .filter(each ->
+                        each.path("value").path("src-queue").asString("").equals(COPIES))
+                .filter(each -> !call.has("vhost") || isSame(each, "vhost", call.vhost()))
+                .map(each -> shovels.stream()
+                        .filter(shovel -> isSame(
+                                        shovel, "vhost", each.path("vhost").asString())
+                                && isSame(shovel, "name", each.path("name").asString()))
+                        .findFirst()
+                        .orElse(each))
+                .toList();
+    }
+
+    private static boolean isSame(JsonNode object, String field, String value) {
+        return object.path(field).asString("").equals(value);
+    }
+
+    private static void status(Call call) {
+        call.say("Standby status on node " + call.node() + " ...");
+        Listing listing = new Listing(call, COLUMNS);
+        for (JsonNode link : links(call)) {
+            Map<String, JsonNode> row = new LinkedHashMap<>();
+            COLUMNS.forEach(column -> row.put(column, link.path(column)));
+            listing.add(row);
+        }
+        listing.printList();
+    }
+
+    private static void promote(Call call) {
+        List<JsonNode> links = links(call);
+        if (links.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "this cluster follows no other one, so it is active already");
+        }
+        for (JsonNode link : links) {
+            String vhost = link.path("vhost").asString();
+            Answer answer = call.client()
+                    .ask(
+                            "DELETE",
+                            ControlClient.path(
+                                    "parameters",
+                                    "shovel",
+                                    vhost,
+                                    link.path("name").asString()),
+                            null);
+            ControlClient.accepted(answer);
+            JsonNode lag = link.path("lag_seconds");
+            call.say("Virtual host '" + vhost + "' is active. "
+                    + (lag.isNumber()
+                            ? "It has what was published until " + lag.asLong() + " seconds ago."
+                            : "It is not known how much it has: nothing was compared since its node started."));
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reports for support, and commands that scripts call although a Leveret node has nothing to do for them. */
+final class SupportVerbs {
+    private static final String GROUP = "Configuration and Environment";
+    private static final List<String> ONCE =
+            List.of("status", "cluster_status", "environment", "list_connections", "list_channels");
+    private static final List<String> PER_VHOST = List.of(
+            "list_queues",
+            "list_exchanges",
+            "list_bindings",
+            "list_consumers",
+            "list_permissions",
+            "list_policies",
+            "list_parameters");
+    private static final List<String> LIMITS = List.of(
+            "db_dir",
+            "disk_free_limit",
+            "fd_total",
+            "mem_limit",
+            "net_ticktime",
+            "proc_total",
+            "processors",
+            "rates_mode",
+            "sockets_total");
+
+    private SupportVerbs() {}
+
+    static List<Verb> reports() {
+        return List.of(
+                Verb.plain(
+                        "report", GROUP, "Prints all status information, for support purposes", SupportVerbs::report),
+                Verb.plain(
+                        "environment", GROUP, "Displays the limits and settings of a node", SupportVerbs::environment),
+                new Verb(
+                        "erlang_version",
+                        GROUP,
+                        "Displays the runtime of the node",
+                        "[--details]",
+                        List.of("--details", "--offline"),
+                        0,
+                        0,
+                        SupportVerbs::runtime),
+                Verb.plain("discover_peers", GROUP, "Lists the nodes of the cluster", SupportVerbs::peers),
+                new Verb(
+                        "resolve_hostname",
+                        GROUP,
+                        "Resolves a host name on this machine",
+                        "<hostname> [--address-family <ipv4 | ipv6>]",
+                        List.of("--address-family=", "--offline"),
+                        1,
+                        1,
+                        SupportVerbs::resolve));
+    }
+
+    /** Commands that change nothing, or next to nothing. */
+    static List<Verb> formalities() {
+        return List.of(
+                Verb.plain(
+                        "force_gc",
+                        GROUP,
+                        "Does nothing: Java collects garbage by itself",
+                        call -> answer(call, "Java collects garbage on node " + call.node() + " by itself", "")),
+                Verb.plain(
+                        "reset_node_auth_attempt_metrics",
+                        GROUP,
+                        "Resets the counts of attempts to log in",
+                        SupportVerbs::resetAttempts),
+                Verb.plain(
+                        "restart_vhost",
+                        "Virtual hosts",
+                        "Checks that a virtual host runs, as all of them do",
+                        SupportVerbs::restartVhost),
+                new Verb(
+                        "autocomplete",
+                        "Help",
+                        "Lists the commands that begin with these letters",
+                        "<letters>",
+                        List.of(),
+                        1,
+                        1,
+                        call -> Verbs.ALL.stream()
+                                .map(Verb::name)
+                                .filter(name -> name.startsWith(call.argument(0)))
+                                .forEach(call::print)),
+                new Verb(
+                        "hipe_compile",
+                        "Deprecated",
+                        "DEPRECATED. Does nothing",
+                        "<directory>",
+                        List.of(),
+                        1,
+                        1,
+                        call -> call.print("This command is a no-op")));
+    }
+
+    /** Says a sentence if the node's broker runs, and prints a value unless it is empty. */
+    private static void answer(Call call, String sentence, String value) {
+        call.client().get("/node");
+        call.say(sentence);
+        if (call.isJson()) {
+            call.print(Texts.NODES.objectNode().put("result", "ok").put("value", value));
+        } else if (!value.isEmpty()) {
+            call.print(value);
+        }
+    }
+
+    private static void report(Call call) {
+        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        call.say("Reporting server status of node " + call.node() + " ...\n");
+        ONCE.forEach(name -> section(call, name, Map.of()));
+        for (JsonNode vhost : vhosts) {
+            Map<String, String> options = Map.of("vhost", vhost.path("name").asString(""));
+            PER_VHOST.forEach(name -> section(call, name, options));
+        }
+    }
+
+    private static void section(Call call, String name, Map<String, String> options) {
+        Verb verb = Verbs.find(name);
+        if (verb != null) {
+            verb.action()
+                    .run(new Call(call.program(), List.of(), options, call.client(), call.out(), call.environment()));
+            call.print("");
+        }
+    }
+
+    private static void environment(Call call) {
+        JsonNode node = call.client().get(ControlClient.path("nodes", call.node()));
+        ObjectNode known = Texts.NODES.objectNode();
+        LIMITS.stream().filter(node::has).forEach(name -> known.set(name, node.path(name)));
+        ObjectNode applications = Texts.NODES.objectNode().set("rabbit", known);
+        ControlClient.Answer settings = call.client().ask("GET", "/node/settings", null);
+        if (!settings.isMissing()) { // a node of release 0.2.0 does not tell
+            applications.set("leveret", ControlClient.accepted(settings).body());
+        }
+        call.say("Application environment of node " + call.node() + " ...");
+        call.tell(
+                applications.properties().stream()
+                        .map(each -> "{" + each.getKey() + ",\n    [\n" + terms(each.getValue()) + "]}")
+                        .collect(Collectors.joining(",\n ", "[", "]")),
+                applications);
+    }
+
+    private static String terms(JsonNode settings) {
+        return settings.properties().stream()
+                .map(each -> "     {" + each.getKey().replaceFirst("^[A-Z].*", "'$0'") + "," + each.getValue() + "}")
+                .collect(Collectors.joining(",\n"));
+    }
+
+    private static void runtime(Call call) {
+        JsonNode overview = call.client().get("/overview");
+        answer(
+                call,
+                "Asking node " + call.node() + " for its Erlang/OTP version...",
+                overview.path(call.has("details") ? "erlang_full_version" : "erlang_version")
+                        .asString(""));
+    }
+
+    private static void peers(Call call) {
+        List<String> names = call.client().get("/nodes").values().stream()
+                .map(node -> node.path("name").asString(""))
+                .toList();
+        call.say("Discovering peers nodes ...");
+        call.tell(String.join("\n", names), Texts.NODES.objectNode().set("nodes", Texts.of(names)));
+    }
+
+    private static void resolve(Call call) {
+        boolean isSix = "ipv6".equalsIgnoreCase(call.option("address-family"));
+        String family = isSix ? "IPv6" : "IPv4";
+        call.say("Resolving hostname " + call.argument(0) + " to " + family + " addresses...");
+        List<String> found;
+        try {
+            found = Arrays.stream(InetAddress.getAllByName(call.argument(0)))
+                    .map(InetAddress::getHostAddress)
+                    .filter(address -> address.contains(":") == isSix)
+                    .toList();
+        } catch (UnknownHostException e) {
+            found = List.of();
+        }
+        if (found.isEmpty()) {
+            throw CtlFailure.error(CtlFailure.DATA, "Hostname does not resolve to an " + family + " address");
+        }
+        found.forEach(call::print);
+    }
+
+    private static void resetAttempts(Call call) {
+        ControlClient.accepted(call.client().ask("DELETE", ControlClient.path("auth", "attempts", call.node()), null));
+        call.say("Reset auth attempt metrics on node " + call.node() + " ...");
+    }
+
+    private static void restartVhost(Call call) {
+        boolean isMissing = call.client()
+                .ask("GET", ControlClient.path("vhosts", call.vhost()), null)
+                .isMissing();
+        String where = "'" + call.vhost() + "' on node '" + call.node() + "'";
+        call.say("Trying to restart vhost " + where + " ...");
+        if (isMissing) {
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE, "Failed to start vhost " + where + ": there is no such virtual host");
+        }
+        call.print("Vhost '" + call.vhost() + "' is already running on node '" + call.node() + "'");
+    }
+}

@@ -1,0 +1,62 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Verb;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Commands of RabbitMQ that a Leveret node cannot carry out. They fail with status 69 and say why, and what to use
+ * instead, so that nobody searches for a mistake in their script.
+ */
+final class UnsupportedVerbs {
+    private static final String ERLANG = "Leveret runs on Java, not on Erlang";
+    private static final String MEMBERS =
+            "The cluster places the replicas of a queue itself. Set a policy with ha-mode, or use 'drain' or 'rebalance'";
+    private static final String SECRETS =
+            "Leveret does not read encrypted terms of Erlang. Put the secret into a file, and name that in a variable such as RABBITMQ_DEFAULT_PASS_FILE";
+
+    private UnsupportedVerbs() {}
+
+    static List<Verb> all() {
+        List<Verb> verbs = new ArrayList<>();
+        add(verbs, ERLANG, "eval", "eval_file", "exec", "remote_shell");
+        add(verbs, SECRETS, "encode", "decode");
+        add(verbs, MEMBERS, "add_member", "delete_member", "grow", "shrink");
+        add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");
+        add(verbs, "Leveret has no streams", "stream_status");
+        add(verbs, "Leveret has no tables of Mnesia. 'export_definitions' shows what is declared", "schema_info");
+        return List.copyOf(verbs);
+    }
+
+    /** Commands that list what {@code encode} and {@code decode} can use, which is nothing. */
+    static List<Verb> algorithms() {
+        return List.of(noAlgorithms("list_ciphers", "ciphers"), noAlgorithms("list_hashes", "hash algorithms"));
+    }
+
+    private static Verb noAlgorithms(String name, String kind) {
+        String summary = "Lists the " + kind + " of 'encode' and 'decode': there are none";
+        return Verb.plain(name, "Configuration and Environment", summary, call -> {
+            call.say("Listing supported " + kind + " ...");
+            call.print("[]");
+        });
+    }
+
+    private static void add(List<Verb> verbs, String reason, String... names) {
+        for (String name : names) {
+            verbs.add(new Verb(
+                    name,
+                    "Not supported",
+                    reason,
+                    "",
+                    List.of(Verb.ANY_OPTION),
+                    0,
+                    Verb.ANY_NUMBER,
+                    call -> refuse(reason)));
+        }
+    }
+
+    private static void refuse(String reason) {
+        throw CtlFailure.error(CtlFailure.UNAVAILABLE, reason);
+    }
+}

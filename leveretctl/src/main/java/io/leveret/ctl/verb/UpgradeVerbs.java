@@ -1,0 +1,154 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Await;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** The commands of rabbitmq-upgrade, for scripts that restart one node after the other. */
+final class UpgradeVerbs {
+    private static final String GROUP = "Upgrade";
+    private static final int AWAIT_SECONDS = 120;
+    private static final String MAINTENANCE = "/node/maintenance";
+
+    private UpgradeVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                new Verb(
+                        "drain",
+                        GROUP,
+                        "Puts the node in maintenance mode: moves its leaders, shovels and clients away",
+                        "[--sync]",
+                        List.of("--sync"),
+                        0,
+                        0,
+                        UpgradeVerbs::drain),
+                Verb.plain(
+                        "revive",
+                        GROUP,
+                        "Ends the maintenance mode, and brings the leaders back",
+                        UpgradeVerbs::revive),
+                Verb.plain(
+                        "await_online_quorum_plus_one",
+                        GROUP,
+                        "Waits until the cluster and its queues keep their quorum without the node",
+                        call -> await(
+                                call,
+                                "a quorum + 1 of nodes to be online for all quorum queues",
+                                "node-is-quorum-critical")),
+                Verb.plain(
+                        "await_online_synchronized_mirror",
+                        GROUP,
+                        "Waits until every mirrored queue of the node has a mirror in sync on another node",
+                        call -> await(
+                                call,
+                                "a synchronised mirror be online for all classic mirrored queues",
+                                "node-is-mirror-sync-critical")),
+                Verb.plain(
+                        "post_upgrade",
+                        GROUP,
+                        "Spreads the leaders of queues evenly over the nodes",
+                        UpgradeVerbs::rebalance));
+    }
+
+    /**
+     * Waits until a health check passes. A fault that lasts, such as a cluster of two nodes, is only told: no later moment
+     * is better for the stop, and a script should go on to its next step.
+     */
+    private static void await(Call call, String condition, String check) {
+        int seconds = Await.seconds(call, AWAIT_SECONDS);
+        boolean isSingle = call.client().get("/nodes").size() == 1;
+        call.say("Will wait for " + condition + " for " + seconds + " seconds...");
+        if (isSingle) {
+            call.tell(
+                    "Target node seems to be the only one in a single node cluster, the command does not apply",
+                    Texts.NODES
+                            .objectNode()
+                            .put("message", "Target node is the only one in its cluster, the check does not apply")
+                            .put("result", "ok"));
+            return;
+        }
+        Answer answer = Await.result(seconds, () -> HealthVerbs.check(call, check), UpgradeVerbs::isFinal);
+        if (!isFinal(answer)) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "After " + seconds + " seconds it is still not safe to stop node " + call.node() + ". "
+                            + HealthVerbs.finding(answer));
+        }
+        if (!answer.isOk()) {
+            String warning = "Warning: waiting does not help. " + HealthVerbs.finding(answer);
+            call.tell(warning, Texts.NODES.objectNode().put("message", warning).put("result", "ok"));
+        } else if (call.isJson()) {
+            call.print("{\"result\":\"ok\"}");
+        }
+    }
+
+    private static boolean isFinal(Answer check) {
+        return check.isOk() || check.body().path("lasting").asBoolean(false);
+    }
+
+    /** Whether the node is in maintenance mode. */
+    static boolean isDrained(Call call) {
+        return call.client()
+                .ask("GET", MAINTENANCE, null)
+                .body()
+                .path("draining")
+                .asBoolean(false);
+    }
+
+    private static void drain(Call call) {
+        call.say("Will put node " + call.node()
+                + " into maintenance mode. The node will no longer serve any client traffic!");
+        String path = MAINTENANCE + (call.has("sync") ? "?sync=true" : "");
+        setMaintenance(call, "PUT", path);
+        int seconds = Await.seconds(call, AWAIT_SECONDS);
+        Await.until(seconds, () -> left(call.client().get(path)).isEmpty());
+        JsonNode progress = call.client().get(path);
+        if (!left(progress).isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.TIMED_OUT,
+                    "After " + seconds + " seconds the node still has " + left(progress)
+                            + ". It goes on draining: run 'drain' again to wait longer, or 'revive'.");
+        }
+        progress.path("staying")
+                .forEach(queue ->
+                        call.say("Queue " + queue.asString("") + " stays: no node in service has a mirror in sync."));
+    }
+
+    private static String left(JsonNode progress) {
+        return Stream.of("connections", "leaders", "shovels")
+                .filter(kind -> progress.path(kind).asLong(0) > 0)
+                .map(kind -> progress.path(kind) + " " + kind)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static void revive(Call call) {
+        call.say("Will put node " + call.node() + " back into regular operating mode.");
+        setMaintenance(call, "DELETE", MAINTENANCE);
+    }
+
+    private static void setMaintenance(Call call, String method, String path) {
+        Answer answer = call.client().ask(method, path, null);
+        if (answer.isMissing()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "The version of this node has no maintenance mode. Stop it: that hands its queues over, too.");
+        }
+        ControlClient.accepted(answer);
+    }
+
+    private static void rebalance(Call call) {
+        call.client().get("/node");
+        call.say("Executing post upgrade tasks...");
+        call.say("Rebalancing queue masters...");
+        ControlClient.accepted(call.client().ask("POST", "/rebalance/queues", null));
+    }
+}

@@ -1,0 +1,59 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import io.leveret.ctl.client.CtlFailure;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What an operator sees of a cluster in the middle of an upgrade. */
+class MixedClusterTest extends CtlTest {
+    private static final String MEMBERS = """
+            Node: a, state: paused, role: data, raft: voter, version: 0.3.0, boot: 7
+              waits for a majority
+            Node: b, state: unreachable, role: witness, raft: unknown, version: unknown, boot: unknown
+            """;
+
+    @BeforeEach
+    void prepare() {
+        answers.put("GET /members", """
+                200 [{"name":"a","state":"paused","role":"data","raft":"voter","version":"0.3.0","boot":7,
+                "drained":true,"waits_for":["a majority"]},{"name":"b","state":"unreachable","role":"witness","boot":null}]""");
+        answers.put("GET /nodes", "200 [{\"name\":\"a\",\"running\":true}]");
+        answers.put("GET /overview", "200 {}");
+        answers.put("GET /feature-flags", """
+                200 [{"name":"old","state":"enabled","desc":"Old"},{"name":"new","state":"disabled","desc":"New"}]""");
+    }
+
+    @Test
+    void theStatusTellsOfEachMember() {
+        assertThat(run("cluster_status").out())
+                .contains(MEMBERS, "on Leveret 0.3.0", "Node: a, status: marked for maintenance");
+        assertThat(run("cluster_status", "--formatter", "json").out()).contains("\"waits_for\":[\"a majority\"]");
+    }
+
+    @Test
+    void aStartingNodeTellsOfTheMembersAndScriptsGoOnWaiting() {
+        answers.put("GET /node/process", "200 {\"state\":\"starting\"}");
+        answers.put("GET /nodes", "503 {\"reason\":\"the broker on this node is stopped\"}");
+        Run status = run("cluster_status");
+        assertThat(status.out()).isEqualTo(MEMBERS);
+        assertThat(status.status()).isEqualTo(CtlFailure.USAGE);
+        assertThat(run("await_online_nodes", "1", "-t", "1").err()).contains("timed out");
+    }
+
+    @Test
+    void aFlagThatIsOffSaysWhy() {
+        answers.put("PUT /feature-flags/new/enable", "400 {\"reason\":\"b is too old\"}");
+        assertThat(run("enable_feature_flag", "old").status()).isZero();
+        assertThat(run("enable_feature_flag", "all").err()).contains("b is too old");
+        assertThat(run("list_feature_flags", "desc", "state").out()).contains("New\tdisabled");
+    }
+
+    @Test
+    void anOlderNodeMayLackACommand() {
+        version = 1;
+        assertThat(run("set_cluster_name", "x").err()).contains("earlier release");
+    }
+}

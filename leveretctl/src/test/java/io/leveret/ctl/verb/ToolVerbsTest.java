@@ -1,0 +1,193 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import io.leveret.ctl.command.Verb;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the commands of rabbitmq-plugins, rabbitmq-upgrade and rabbitmq-diagnostics that provisioning scripts call. */
+class ToolVerbsTest extends CtlTest {
+    private static final String NODE = "rabbit1@localhost";
+    private static final String SAFE = "GET /health/checks/node-is-mirror-sync-critical";
+    private static final String QUORUM = "GET /health/checks/node-is-quorum-critical";
+
+    /** Every command that the five tools of RabbitMQ 3.10 have. */
+    private static final String ALL = """
+            add_member add_user add_vhost alarms authenticate_user autocomplete await_online_nodes
+            await_online_quorum_plus_one await_online_synchronized_mirror await_startup cancel_sync_queue
+            certificates change_cluster_node_type change_password check_alarms check_certificate_expiration
+            check_if_node_is_mirror_sync_critical check_if_node_is_quorum_critical check_local_alarms
+            check_port_connectivity check_port_listener check_protocol_listener check_running
+            check_virtual_hosts cipher_suites clear_global_parameter clear_operator_policy clear_parameter
+            clear_password clear_permissions clear_policy clear_topic_permissions clear_user_limits
+            clear_vhost_limits close_all_connections close_all_user_connections close_connection cluster_status
+            command_line_arguments consume_event_stream decode delete_member delete_queue delete_user
+            delete_vhost directories disable disable_auth_attempt_source_tracking discover_peers drain enable
+            enable_auth_attempt_source_tracking enable_feature_flag encode environment erlang_cookie_hash
+            erlang_cookie_sources erlang_version eval eval_file exec export_definitions force_boot force_gc
+            force_reset forget_cluster_node grow help hipe_compile import_definitions is_booting is_enabled
+            is_running join_cluster list list_bindings list_channels list_ciphers list_connections
+            list_consumers list_exchanges list_feature_flags list_global_parameters list_hashes
+            list_network_interfaces list_node_auth_attempt_stats list_operator_policies list_parameters
+            list_permissions list_policies list_queues list_topic_permissions list_unresponsive_queues
+            list_user_limits list_user_permissions list_user_topic_permissions list_users list_vhost_limits
+            list_vhosts listeners log_location log_tail log_tail_stream maybe_stuck memory_breakdown
+            node_health_check observer os_env peek ping post_upgrade purge_queue quorum_status rebalance
+            reclaim_quorum_memory remote_shell rename_cluster_node report reset reset_node_auth_attempt_metrics
+            resolve_hostname resolver_info restart_vhost resume_listeners revive rotate_logs
+            runtime_thread_stats schema_info server_version set set_cluster_name set_disk_free_limit
+            set_global_parameter set_log_level set_operator_policy set_parameter set_permissions set_policy
+            set_topic_permissions set_user_limits set_user_tags set_vhost_limits set_vhost_tags
+            set_vm_memory_high_watermark shrink shutdown start_app status stop stop_app stream_status
+            suspend_listeners sync_queue tls_versions trace_off trace_on update_cluster_nodes version wait""";
+
+    @Test
+    void everyCommandOfRabbitMqIsKnown() {
+        List<String> commands = Arrays.stream(ALL.split("\\s+")).toList();
+        assertThat(commands)
+                .hasSize(159)
+                .allSatisfy(name -> assertThat(Verbs.find(name)).as(name).isNotNull());
+        assertThat(Verbs.ALL).extracting(Verb::name).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void whatCannotBeDoneIsRefusedWithAReason() {
+        assertThat(run("eval", "--option", "1+1."))
+                .isEqualTo(new Run(69, "", "Error:\nLeveret runs on Java, not on Erlang\n"));
+        assertThat(run("shrink", NODE).err()).contains("'drain'");
+    }
+
+    @Test
+    void aListOfWhatLeveretLacksIsEmpty() {
+        assertThat(run("list_hashes")).isEqualTo(new Run(0, "Listing supported hash algorithms ...\n[]\n", ""));
+        assertThat(run("list_ciphers", "-q")).isEqualTo(new Run(0, "[]\n", ""));
+        assertThat(run("directories", "--offline").out()).contains("Plugin archives directory: (none)\n");
+        assertThat(run("directories", "--formatter", "json").out()).contains("\"plugins_dir\":null");
+    }
+
+    @Test
+    void pluginsOfLeveretAreAlwaysEnabled() {
+        answers.put("GET /overview", "200 {\"rabbitmq_version\":\"3.10.8\"}");
+        assertThat(run("list", "-E", "-m", "-q", "management$").out()).isEqualTo("""
+                rabbitmq_federation_management
+                rabbitmq_management
+                rabbitmq_shovel_management
+                """);
+        assertThat(run("list", "-q", "_management$").out()).contains("[E*] rabbitmq_management            3.10.8\n");
+        assertThat(run("enable", "--offline", "rabbitmq_management").status()).isZero();
+        assertThat(run("is_enabled", "rabbitmq_management", "-q"))
+                .isEqualTo(new Run(0, "Plugin rabbitmq_management is enabled on node " + NODE + "\n", ""));
+        assertThat(run("enable", "rabbitmq_mqtt"))
+                .satisfies(run -> assertThat(run.status()).isEqualTo(70))
+                .satisfies(run -> assertThat(run.err()).contains("{:plugins_not_found, [:rabbitmq_mqtt]}"));
+        assertThat(run("is_enabled", "rabbitmq_mqtt").status()).isEqualTo(69);
+        assertThat(run("disable", "rabbitmq_mqtt").status()).isZero();
+        assertThat(run("disable", "rabbitmq_management").status()).isEqualTo(69);
+    }
+
+    @Test
+    void anUpgradeWaitsForMirrorsInSync() {
+        answers.put("GET /nodes", "200 [{},{}]");
+        answers.put(SAFE, "503 {\"status\":\"failed\"}");
+        Run late = run("await_online_synchronized_mirror", "-t", "1");
+        assertThat(late.status()).isEqualTo(69);
+        assertThat(late.err()).contains("After 1 seconds");
+        answers.put(SAFE, "200 {\"status\":\"ok\"}");
+        assertThat(run("await_online_synchronized_mirror", "-t", "9").out())
+                .isEqualTo("Will wait for a synchronised mirror be online for all classic mirrored queues for 9"
+                        + " seconds...\n");
+    }
+
+    @Test
+    void aNodeThatTheQuorumNeedsMustNotStop() {
+        answers.put("GET /nodes", "200 [{},{},{}]");
+        answers.put(SAFE, "200 {\"status\":\"ok\"}");
+        answers.put(
+                QUORUM,
+                "503 {\"status\":\"failed\",\"reason\":\"Too few\",\"queues\":[{\"name\":\"q\",\"vhost\":\"/\"}]}");
+        assertThat(run("check_if_node_is_quorum_critical", "-q"))
+                .isEqualTo(new Run(69, "", "Error:\nToo few.\nq in virtual host '/'\n"));
+        Run late = run("await_online_quorum_plus_one", "-t", "1");
+        assertThat(late.status()).isEqualTo(69);
+        assertThat(late.err()).contains("After 1 seconds", "Too few");
+        answers.put(QUORUM, "200 {\"status\":\"ok\"}");
+        assertThat(run("check_if_node_is_quorum_critical").status()).isZero();
+        assertThat(run("await_online_quorum_plus_one", "-q")).isEqualTo(new Run(0, "", ""));
+    }
+
+    @Test
+    void nobodyWaitsForAQuorumThatCannotCome() {
+        answers.put("GET /nodes", "200 [{},{}]");
+        answers.put(QUORUM, "503 {\"status\":\"failed\",\"reason\":\"Two nodes\",\"lasting\":true}");
+        assertThat(run("check_if_node_is_quorum_critical").status()).isEqualTo(69);
+        assertThat(run("await_online_quorum_plus_one", "-q", "-t", "5"))
+                .isEqualTo(new Run(0, "Warning: waiting does not help. Two nodes.\n", ""));
+    }
+
+    @Test
+    void portsAreTriedFromHere() {
+        int port = server.getAddress().getPort();
+        String listener = "{\"protocol\":\"amqp\",\"ip_address\":\"%s\",\"port\":%d}";
+        answers.put("GET /node/listeners", "200 [" + String.format(listener, "::", port) + "]");
+        assertThat(run("check_port_connectivity", "-q").out())
+                .isEqualTo("Successfully connected to ports " + port + " on node " + NODE + ".\n");
+        // Nothing listens on port 1 of this machine.
+        answers.put("GET /node/listeners", "200 [" + String.format(listener, "127.0.0.1", 1) + "]");
+        Run failed = run("check_port_connectivity");
+        assertThat(failed.status()).isEqualTo(69);
+        assertThat(failed.err()).contains("Interface: 127.0.0.1, port: 1, protocol: amqp");
+    }
+
+    @Test
+    void certificatesThatExpireFailTheCheck() {
+        String path = "GET /health/checks/certificate-expiration/";
+        answers.put(path + "1/days", "200 {\"status\":\"ok\"}");
+        assertThat(run("check_certificate_expiration", "--unit", "days", "--within", "1", "-q"))
+                .isEqualTo(new Run(0, "No certificates are expiring within 1 day.\n", ""));
+        answers.put(
+                path + "4/weeks",
+                "503 {\"status\":\"failed\",\"expired\":[{\"port\":5671,\"certfile\":\"a.pem\","
+                        + "\"certfile_expires_on\":\"2030-01-01\"}]}");
+        Run failed = run("check_certificate_expiration");
+        assertThat(failed.status()).isEqualTo(69);
+        assertThat(failed.err()).contains("port: 5671, file: a.pem, expires on: 2030-01-01");
+    }
+
+    @Test
+    void onlyTheProcessOfANodeIsStopped(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("pid");
+        Files.writeString(file, Long.toString(ProcessHandle.current().pid()));
+        answers.put("GET /node/process", "200 {\"state\":\"running\"}");
+        assertThat(run("wait", file.toString()).out()).contains("are running on node '" + NODE + "'");
+        assertThat(run("wait").status()).isEqualTo(64);
+        answers.put("GET /nodes/rabbit1%40localhost", "200 {\"os_pid\":\"" + Files.readString(file) + "\"}");
+        assertThat(run("shutdown").err()).contains("no process of this machine is a node with that id");
+    }
+
+    @Test
+    void nodeAndSecretComeFromTheSettingsOfRabbitMqAlsoIfOneOfThemIsWrong() {
+        var variables = Map.of(
+                "RABBITMQ_NODENAME",
+                "hare@mq1",
+                "RABBITMQ_ERLANG_COOKIE",
+                "clover",
+                "RABBITMQ_DEFAULT_PASS_FILE",
+                "/no/file");
+        assertThat(run(variables, "is_enabled", "rabbitmq_management", "-q"))
+                .isEqualTo(new Run(0, "Plugin rabbitmq_management is enabled on node hare@mq1\n", ""));
+    }
+
+    @Test
+    void pluginsAreEnabledWithoutANodeOrASecret() {
+        assertThat(run(Map.of(), "enable", "rabbitmq_shovel").status()).isZero();
+        assertThat(run(Map.of(), "enable", "--online", "rabbitmq_shovel").status())
+                .isEqualTo(69);
+    }
+}

@@ -1,0 +1,158 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import io.leveret.ctl.backup.BackupFolder;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UpkeepVerbsTest extends CtlTest {
+    private static final String READ = "POST /backup/%2F/q/read?offset=0";
+    private static final String WRITE = "POST /backup/%2F/q/restore";
+    private static final String PAGE = "{\"messages\":[{\"key\":\"k\"}]}";
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void cluster() {
+        answers.put(
+                "GET /definitions",
+                "200 {\"queues\":[{\"vhost\":\"/\",\"name\":\"q\"}],\"parameters\":[{\"component\":\"shovel\"}]}");
+        answers.putAll(Map.of(
+                "GET /nodes",
+                "200 []",
+                "GET /queues",
+                "200 []",
+                "POST /definitions",
+                "204",
+                READ,
+                "200 " + PAGE,
+                WRITE,
+                "200 {\"restored\":0,\"held\":0}"));
+    }
+
+    /** Makes a backup, and returns the path at which a restore notes its progress. */
+    private String backup() throws IOException {
+        assertThat(run("backup", folder.toString()).out()).contains("1 messages in 1 queues");
+        String mark = "/global-parameters/leveret-restore-"
+                + new BackupFolder(folder).verify().id();
+        answers.put("PUT " + mark, "204");
+        requests.clear();
+        return mark;
+    }
+
+    private Run restore() {
+        return run("restore", folder.toString());
+    }
+
+    @Test
+    void shovelsAreRestoredAfterTheMessages() throws IOException {
+        backup();
+        answers.put(WRITE, "200 {\"restored\":1,\"held\":0}");
+        assertThat(restore().out()).contains("Restored 1 messages of queue 'q' in vhost '/'. It holds 0 now");
+        assertThat(requests)
+                .filteredOn(each -> each.startsWith(WRITE) || each.contains("shovel"))
+                .last()
+                .asString()
+                .contains("shovel");
+    }
+
+    @Test
+    void aQueueThatDoesNotCountItsMessagesIsNotCalledRestored() throws IOException {
+        backup();
+        Run run = run("restore", folder.toString(), "--formatter", "json");
+        assertThat(run.status()).isNotZero();
+        assertThat(run.out()).contains("\"name\":\"q\",\"saved\":1,\"restored\":0");
+        assertThat(run.err()).contains("Restored only 0 of 1 messages of queue 'q'");
+        assertThat(requests).noneMatch(each -> each.contains("shovel") || each.contains("\"complete\":true"));
+    }
+
+    @Test
+    void noMessageIsRestoredTwice() throws IOException {
+        String mark = backup();
+        answers.put(WRITE, "200 {\"restored\":1,\"held\":1}");
+        assertThat(restore().err()).contains("it has messages already");
+        answers.put("GET " + mark, "200 {\"value\":{\"id\":7,\"queues\":0,\"complete\":false}}");
+        assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
+        assertThat(requests).anyMatch(each -> each.contains("\"restore\":7"));
+        // As release 0.3.0 noted it.
+        answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":false}}");
+        assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
+        answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":true}}");
+        assertThat(restore().err()).contains("restored this backup already");
+        assertThat(requests).noneMatch(each -> each.contains("\"key\""));
+    }
+
+    @Test
+    void aLargeMessageIsNotSavedInPart() {
+        answers.put(
+                READ, "200 {\"messages\":[{\"body\":[\"YQ==\"],\"part\":{\"offset\":0,\"size\":2}}],\"next\":null}");
+        answers.put("POST /backup/%2F/q/read?offset=1", "400 {\"reason\":\"its leader changed\"}");
+        assertThat(run("backup", folder.toString()).err()).contains("its leader changed");
+    }
+
+    @Test
+    void aDamagedBackupIsRefusedBeforeAnyChange() throws IOException {
+        backup();
+        Files.writeString(folder.resolve("queue-1.jsonl"), "[]\n");
+        assertThat(restore().err()).contains("queue-1.jsonl does not match its checksum");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aBackupThatFailedIsNeitherRestoredNorOverwritten() {
+        answers.put(READ, "400 {\"reason\":\"its leader changed\"}");
+        assertThat(run("backup", folder.toString()).err()).contains("queue 'q' in vhost '/': its leader changed");
+        assertThat(restore().err()).contains("it was not finished");
+        assertThat(run("backup", folder.toString()).err()).contains("is not empty");
+    }
+
+    @Test
+    void onlyTheOwnerMayReadABackup() throws IOException {
+        backup();
+        assertThat(Files.getPosixFilePermissions(folder.resolve(BackupFolder.DEFINITIONS)))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    /** Like Windows, a zip file has no POSIX permissions, and cannot open a folder. */
+    @Test
+    void aBackupNeedsNoPosix() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("a.zip"), Map.of("create", "true"))) {
+            BackupFolder backup = new BackupFolder(zip.getPath("monday"));
+            backup.create();
+            backup.write(BackupFolder.DEFINITIONS, List.of(Map.of()).iterator());
+            backup.finish(List.of());
+            assertThat(new BackupFolder(zip.getPath("monday")).verify().queues())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aPatternChoosesTheQueues() {
+        assertThat(run("backup", folder.toString(), "--queue-pattern", "^other").out())
+                .contains("0 messages");
+    }
+
+    @Test
+    void drainSaysWhatStaysAndWhatIsLate() {
+        answers.put("PUT /node/maintenance", "204");
+        answers.put("GET /node/maintenance", "200 {\"staying\":[\"q\"]}");
+        assertThat(run("drain").out()).contains("Queue q stays");
+        answers.put("GET /node/maintenance", "200 {\"leaders\":2}");
+        assertThat(run("drain", "--timeout", "2").err()).contains("still has 2 leaders");
+        answers.put("PUT /node/maintenance?sync=true", "204");
+        answers.put("GET /node/maintenance?sync=true", "200 {}");
+        assertThat(run("drain", "--sync", "--timeout", "2").status()).isZero();
+    }
+}
