@@ -38,7 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
  * complete.
  */
 public final class BackupFolder {
-    static final String DEFINITIONS = "definitions.json";
+    public static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";
     private static final String SUMS = "SHA256SUMS";
     private static final String GAP = "  ";
