@@ -1,0 +1,235 @@
+package io.leveret.system.capacity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.GetResponse;
+import com.rabbitmq.client.MessageProperties;
+import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.system.harness.Cluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Queues, connections, policies and nodes come and go for hours. Whenever all queues are deleted, each node must need as
+ * much memory, and as many threads, file handles and files, as at the first such moment. It is not a part of the build:
+ *
+ * <pre>mvn -Pquick verify -Dtest=none -Dit.test=ChurnSoak -Dsurefire.failIfNoSpecifiedTests=false \
+ *     -Dfailsafe.failIfNoSpecifiedTests=false -Dchurn.minutes=120</pre>
+ */
+class ChurnSoak {
+    private static final Duration TIME = Duration.ofMinutes(Long.getLong("churn.minutes", 120));
+    private static final Duration ROUND = Duration.ofSeconds(Long.getLong("churn.round.seconds", 600));
+    private static final long SEED = Long.getLong("churn.seed", 1);
+    private static final int NODES = 3;
+    private static final int CLIENTS = 4;
+    private static final int MESSAGES = 40;
+    /** The rest of a client after each connection. */
+    private static final long REST_MILLIS = Long.getLong("churn.rest.millis", 1_000);
+
+    /** A policy stays for ten seconds, and every thirtieth change a node restarts. */
+    private static final int STEPS_PER_RESTART = 30;
+
+    private static final long MIB = 1 << 20;
+    private static final long HEAP_GROWTH_MAX = 24 * MIB;
+    private static final long RESIDENT_GROWTH_MAX = 64 * MIB;
+    /** Pools start threads up to their size, and let them go when they are idle. */
+    private static final int THREADS_GROWTH_MAX = 15;
+
+    private static final int HANDLES_GROWTH_MAX = 20;
+    /** Logs are deleted in steps. */
+    private static final int FILES_GROWTH_MAX = 20;
+
+    private static final List<String> POLICIES = List.of(
+            "{\"ha-mode\":\"all\"}",
+            "{\"ha-mode\":\"exactly\",\"ha-params\":2}",
+            "{\"ha-mode\":\"nodes\",\"ha-params\":[\"rabbit1@localhost\",\"rabbit3@localhost\"]}",
+            "{\"max-length\":30}");
+
+    private final AtomicLong queues = new AtomicLong();
+    private final AtomicLong confirmed = new AtomicLong();
+    private final AtomicLong interrupted = new AtomicLong();
+    /** Clients hold the read lock while they work. To measure, the test takes the write lock. */
+    private final ReadWriteLock work = new ReentrantReadWriteLock(true);
+
+    private volatile boolean isOver;
+
+    /** What one node needs. */
+    private record Need(Footprint memory, long threads, long handles, long files) {
+        static Need of(Cluster cluster, int node) throws Exception {
+            Path process = Path.of("/proc/" + cluster.pid(node));
+            return new Need(
+                    Footprint.of(cluster.pid(node)),
+                    count(Files.list(process.resolve("task"))),
+                    count(Files.list(process.resolve("fd"))),
+                    count(Files.walk(cluster.data(node))));
+        }
+
+        private static long count(Stream<Path> files) {
+            try (files) {
+                return files.count();
+            }
+        }
+
+        void checkFlat(Need before, String node) {
+            assertThat(memory.heapBytes())
+                    .as("heap of %s", node)
+                    .isLessThan(before.memory.heapBytes() + HEAP_GROWTH_MAX);
+            assertThat(memory.residentBytes())
+                    .as("resident memory of %s", node)
+                    .isLessThan(before.memory.residentBytes() + RESIDENT_GROWTH_MAX);
+            assertThat(threads).as("threads of %s", node).isLessThanOrEqualTo(before.threads + THREADS_GROWTH_MAX);
+            assertThat(handles).as("handles of %s", node).isLessThanOrEqualTo(before.handles + HANDLES_GROWTH_MAX);
+            assertThat(files).as("files of %s", node).isLessThanOrEqualTo(before.files + FILES_GROWTH_MAX);
+        }
+    }
+
+    @Test
+    void churnLeavesNothingBehind() throws Exception {
+        String heap = "-Xms256m -Xmx256m -XX:+AlwaysPreTouch";
+        try (Cluster cluster = Cluster.start("churn", NODES, Map.of("LEVERET_JAVA_OPTS", heap))) {
+            List<Thread> clients = IntStream.range(0, CLIENTS)
+                    .mapToObj(each -> new Thread(() -> work(cluster, new Random(SEED + each)), "client-" + each))
+                    .toList();
+            clients.forEach(Thread::start);
+            try {
+                List<Need> first = List.of();
+                Random random = new Random(SEED - 1);
+                Instant end = Instant.now().plus(TIME);
+                for (int round = 0; Instant.now().isBefore(end); round++) {
+                    disturb(cluster, random, Instant.now().plus(ROUND));
+                    List<Need> now = measure(cluster);
+                    System.out.printf(
+                            "%s round %d: %d queues, %d messages confirmed, %d times interrupted; %s%n",
+                            Instant.now(), round, queues.get(), confirmed.get(), interrupted.get(), now);
+                    if (first.isEmpty()) {
+                        first = now;
+                    }
+                    for (int node = 1; node <= NODES; node++) {
+                        now.get(node - 1).checkFlat(first.get(node - 1), Cluster.name(node));
+                    }
+                }
+            } finally {
+                isOver = true;
+                for (Thread each : clients) {
+                    each.join();
+                }
+            }
+        }
+    }
+
+    /** Changes the policy, and restarts nodes 2 and 3 in turn. Node 1 stays, so that a slow leak shows there. */
+    private static void disturb(Cluster cluster, Random random, Instant end) throws Exception {
+        for (int step = 0; Instant.now().isBefore(end); step++) {
+            cluster.policy("churn", "^churn", POLICIES.get(random.nextInt(POLICIES.size())));
+            pause(Duration.ofSeconds(10));
+            if (step % STEPS_PER_RESTART == STEPS_PER_RESTART / 2) {
+                int node = 2 + step / STEPS_PER_RESTART % 2;
+                if (random.nextBoolean()) {
+                    cluster.kill(node);
+                } else {
+                    cluster.stop(node);
+                }
+                pause(Duration.ofSeconds(random.nextInt(15)));
+                cluster.restart(node);
+            }
+        }
+    }
+
+    private static void pause(Duration time) {
+        await().pollDelay(time).atMost(time.plusSeconds(60)).until(() -> true);
+    }
+
+    private List<Need> measure(Cluster cluster) throws Exception {
+        work.writeLock().lock();
+        try {
+            await().atMost(Duration.ofMinutes(5))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(deleteAll(cluster)).isZero());
+            // Timers keep deleted objects in memory until they fire, which takes a minute at most.
+            pause(Duration.ofSeconds(70));
+            List<Need> needs = new ArrayList<>();
+            for (int node = 1; node <= NODES; node++) {
+                needs.add(Need.of(cluster, node));
+            }
+            return needs;
+        } finally {
+            work.writeLock().unlock();
+        }
+    }
+
+    /** Deletes the queues that interrupted clients have left. @return how many there were */
+    private static int deleteAll(Cluster cluster) throws Exception {
+        JsonNode left = cluster.get("/api/queues/%2F");
+        for (JsonNode each : left) {
+            cluster.api("DELETE", "/api/queues/%2F/" + each.path("name").asString(), "");
+        }
+        return left.size();
+    }
+
+    private void work(Cluster cluster, Random random) {
+        while (!isOver) {
+            work.readLock().lock();
+            try (Connection connection = cluster.connect(1 + random.nextInt(NODES))) {
+                for (int i = 0; i < 5; i++) {
+                    use(connection, random);
+                }
+            } catch (IOException | TimeoutException | ShutdownSignalException e) {
+                interrupted.incrementAndGet();
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            } finally {
+                work.readLock().unlock();
+            }
+            pause(Duration.ofMillis(random.nextLong(2 * REST_MILLIS + 1)));
+        }
+    }
+
+    private void use(Connection connection, Random random) throws Exception {
+        try (Channel channel = connection.createChannel()) {
+            boolean isDurable = random.nextBoolean();
+            boolean isExclusive = !isDurable && random.nextBoolean();
+            String queue = "churn." + queues.incrementAndGet();
+            channel.queueDeclare(queue, isDurable, isExclusive, false, Map.of("x-expires", 60_000));
+            channel.queueBind(queue, "amq.topic", queue + ".#");
+            channel.confirmSelect();
+            AMQP.BasicProperties properties =
+                    isDurable ? MessageProperties.MINIMAL_PERSISTENT_BASIC : MessageProperties.MINIMAL_BASIC;
+            for (int i = 0; i < MESSAGES; i++) {
+                channel.basicPublish("amq.topic", queue + "." + i, properties, new byte[random.nextInt(2_000)]);
+            }
+            if (channel.waitForConfirms(60_000)) {
+                confirmed.addAndGet(MESSAGES);
+            }
+            for (int i = random.nextInt(MESSAGES); i > 0; i--) {
+                GetResponse response = channel.basicGet(queue, false);
+                if (response != null && random.nextInt(10) > 0) {
+                    channel.basicAck(response.getEnvelope().getDeliveryTag(), false);
+                }
+            }
+            // Some clients forget to delete their queue, and it expires.
+            if (random.nextInt(4) > 0) {
+                channel.queueDelete(queue);
+            }
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Limits, back pressure, long queues, leaks, and the cost of a message. */
+package io.leveret.system.capacity;

@@ -1,0 +1,125 @@
+package io.leveret.system.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.system.harness.BrokerCluster;
+import io.leveret.system.harness.Lab;
+import io.leveret.system.harness.RabbitMqCluster;
+import io.leveret.system.harness.Requirement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Breaks a cluster under load, one {@link Fault} after the other, and checks what it promised: no confirmed message is
+ * lost, none comes back after its ack, repeated ones are marked, no queue gets stuck, and all nodes go on. Each node has
+ * a network and a disk of its own.
+ *
+ * <p>A build runs three rounds. {@code docs/fault-injection.md} shows how to run more, and how to do the same to
+ * RabbitMQ. What RabbitMQ does wrong is only told, and does not fail the test.
+ */
+@Tag("ci")
+@Tag("faults")
+class FaultInjectionIT {
+    private static final long SEED = Long.getLong("faults.seed", 1);
+    private static final Path PICTURES = BrokerCluster.HOME.resolve("system-tests/target/faults");
+
+    private final List<Outcome> outcomes = new ArrayList<>();
+    private @Nullable Lab lab;
+    private @Nullable BrokerCluster cluster;
+
+    @BeforeAll
+    static void checkRequirements() throws Exception {
+        Lab.checkRequirements();
+        Requirement.met(
+                "loop devices and mkfs.ext4 are needed for disks",
+                "/bin/sh",
+                "-c",
+                "PATH=$PATH:/sbin:/usr/sbin; losetup --find && mkfs.ext4 -V");
+        if (brokers().contains(Broker.RABBITMQ)) {
+            Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        BrokerCluster stopped = cluster;
+        cluster = null;
+        if (stopped != null) {
+            stopped.close();
+        }
+        Lab left = lab;
+        lab = null;
+        if (left != null) {
+            left.close();
+        }
+    }
+
+    private static List<Broker> brokers() {
+        return Stream.of(System.getProperty("faults.brokers", "LEVERET").split(","))
+                .map(Broker::valueOf)
+                .toList();
+    }
+
+    private static List<Fault> plan() {
+        String names = System.getProperty("faults", "ALL");
+        List<Fault> chosen = names.equals("ALL")
+                ? List.of(Fault.values())
+                : Stream.of(names.split(",")).map(Fault::valueOf).toList();
+        int rounds = Integer.getInteger("faults.rounds", chosen.size());
+        return IntStream.range(0, rounds)
+                .mapToObj(round -> chosen.get(round % chosen.size()))
+                .toList();
+    }
+
+    @Test
+    void theClusterKeepsItsPromises() throws Exception {
+        for (Broker broker : brokers()) {
+            long seed = SEED;
+            for (Fault fault : plan()) {
+                strike(broker, fault, seed++);
+            }
+            stop();
+        }
+        System.out.println(Outcome.table(outcomes));
+        assertThat(outcomes)
+                .filteredOn(each -> each.broker() == Broker.LEVERET)
+                .flatExtracting(Outcome::firstProblems)
+                .isEmpty();
+    }
+
+    private void strike(Broker broker, Fault fault, long seed) throws Exception {
+        if (cluster == null) {
+            lab = Lab.of(Scene.NODES);
+            cluster = broker.start(lab);
+        }
+        Outcome outcome = new Round(cluster, lab, broker, fault, seed).run();
+        outcomes.add(outcome);
+        System.out.println(outcome.story());
+        draw(fault, seed);
+        if (!outcome.problems().isEmpty()) {
+            System.out.println("The logs are in " + cluster.folder());
+            // What is still broken must not spoil the next round.
+            stop();
+        }
+    }
+
+    /** The timelines of all brokers that this fault has struck, in one picture. */
+    private void draw(Fault fault, long seed) throws IOException {
+        List<Timeline> timelines = outcomes.stream()
+                .filter(each -> each.fault() == fault && each.seed() == seed)
+                .map(Outcome::timeline)
+                .toList();
+        Files.createDirectories(PICTURES);
+        Files.writeString(PICTURES.resolve(fault + "-" + seed + ".svg"), Timeline.picture(timelines));
+    }
+}

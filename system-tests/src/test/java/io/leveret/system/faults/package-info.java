@@ -1,0 +1,2 @@
+/** Fault injection: kills, freezes, partitions and bad disks under load. */
+package io.leveret.system.faults;

@@ -1,0 +1,443 @@
+package io.leveret.system.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Connection;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A cluster of node processes and one admin process, which the scripts in {@code bin} start on free ports. The logs
+ * stay under {@code target/clusters}. Timeouts are long, because the tests must pass on a slow machine.
+ */
+public final class Cluster extends BrokerCluster {
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final Duration USABLE_WITHIN = Duration.ofSeconds(300);
+    public static final String SECRET = "a secret of the system tests";
+    /** A setting for the AMQP port of the first node, for clients that use no other. All other ports are free ones. */
+    public static final String FIRST_AMQP_PORT = "LEVERET_AMQP_PORT";
+
+    /** A setting for the name of the first node, for tools that know no other. */
+    public static final String FIRST_NAME = "LEVERET_NODE_NAME";
+
+    private static @Nullable Cluster shared;
+
+    private final Path secret;
+    private final List<Ports> nodes = new ArrayList<>();
+    private final int adminPort;
+    private final Map<String, String> settings;
+    private final @Nullable Lab lab;
+    private Path programs = HOME;
+    /** The first nodes, which start together. */
+    private int founders;
+
+    private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls, int metrics) {}
+
+    /** The exit code and the output of a command. */
+    public record Output(int code, String out, String err) {}
+
+    private Cluster(String name, int count, Map<String, String> settings, @Nullable Lab lab) throws IOException {
+        super(name);
+        this.settings = settings;
+        this.lab = lab;
+        this.secret = Files.writeString(folder().resolve("secret"), SECRET);
+        int[] ports = FreePorts.find(count * 7 + 1);
+        for (int i = 0; i < count; i++) {
+            int at = i * 7;
+            String wanted = i == 0 ? settings.get(FIRST_AMQP_PORT) : null;
+            int amqp = wanted == null ? ports[at] : Integer.parseInt(wanted);
+            nodes.add(new Ports(
+                    amqp, ports[at + 1], ports[at + 2], ports[at + 3], ports[at + 4], ports[at + 5], ports[at + 6]));
+        }
+        this.adminPort = ports[count * 7];
+        this.founders = count;
+    }
+
+    /**
+     * Returns a cluster of three nodes with default settings, all of them running, without policies and queues in the
+     * vhost "/". Test classes share it, because the start of a cluster takes long. It ends when a test starts another
+     * cluster, or with the JVM.
+     */
+    public static synchronized Cluster shared() throws Exception {
+        if (shared == null) {
+            Cluster started = start("shared", 3);
+            Runtime.getRuntime().addShutdownHook(new Thread(started::destroy, "end of the shared cluster"));
+            shared = started;
+        } else {
+            shared.startTheDead();
+            shared.deleteEach("/api/policies/%2F");
+            shared.deleteEach("/api/queues/%2F");
+        }
+        return shared;
+    }
+
+    private void deleteEach(String list) throws Exception {
+        for (JsonNode each : get(list)) {
+            String path = list + "/" + URLEncoder.encode(each.path("name").asString(), StandardCharsets.UTF_8);
+            assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
+        }
+    }
+
+    /** Ends the shared cluster, so that the next test gets a new one. */
+    public static synchronized void endShared() throws InterruptedException {
+        if (shared != null) {
+            shared.close();
+            shared = null;
+        }
+    }
+
+    /** Starts this number of nodes and the admin, and waits until all are ready. */
+    public static Cluster start(String name, int count) throws IOException, InterruptedException {
+        return start(name, count, Map.of());
+    }
+
+    /** The same, with further settings for every node. */
+    public static Cluster start(String name, int count, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        return start(name, count, settings, null);
+    }
+
+    /** The same, with each node on a machine of its own in the lab, or all on this machine without one. */
+    public static Cluster start(String name, int count, Map<String, String> settings, @Nullable Lab lab)
+            throws IOException, InterruptedException {
+        return started(new Cluster(name, count, settings, lab));
+    }
+
+    /** As {@link #start}, with ports for further nodes. These join when they are launched. */
+    public static Cluster startWithSpares(String name, int count, int spares, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count + spares, settings, null);
+        cluster.founders = count;
+        return started(cluster);
+    }
+
+    /** Nodes in the lab that the caller launches. There is no admin, and the data is in plain folders. */
+    public static Cluster unstarted(String name, int count, Map<String, String> settings, Lab lab)
+            throws IOException, InterruptedException {
+        endShared();
+        return new Cluster(name, count, settings, lab);
+    }
+
+    /** Starts nodes and admin of another checkout, whose programs are packaged. */
+    public static Cluster startFrom(Path checkout, String name, int count) throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count, Map.of(), null);
+        cluster.useProgramsOf(checkout);
+        return started(cluster);
+    }
+
+    /** Nodes, admin and commands that start from now on are those of this checkout. */
+    public void useProgramsOf(Path checkout) {
+        programs = checkout;
+    }
+
+    private static Cluster started(Cluster cluster) throws IOException, InterruptedException {
+        // Two clusters at a time would slow each other down.
+        endShared();
+        int count = cluster.founders;
+        Lab lab = cluster.lab;
+        boolean isUsable = false;
+        try {
+            for (int i = 1; i <= count; i++) {
+                if (lab != null) {
+                    lab.mountDisk(Files.createDirectories(cluster.data(i)));
+                }
+                cluster.launch(i);
+            }
+            cluster.launchAdmin(IntStream.rangeClosed(1, cluster.nodes.size()));
+            for (int i = 1; i <= count; i++) {
+                cluster.awaitUsable(i);
+            }
+            cluster.awaitReady("admin", LOOPBACK, cluster.adminPort);
+            isUsable = true;
+            return cluster;
+        } finally {
+            if (!isUsable) {
+                // The caller gets no object that could stop these processes.
+                cluster.destroy();
+            }
+        }
+    }
+
+    public static String name(int node) {
+        return "rabbit" + node + "@localhost";
+    }
+
+    @Override
+    public String nodeName(int node) {
+        return node == 1 ? settings.getOrDefault(FIRST_NAME, name(node)) : name(node);
+    }
+
+    @Override
+    public String host(int node) {
+        return lab == null ? LOOPBACK : lab.address(node);
+    }
+
+    @Override
+    public int amqpPort(int node) {
+        return nodes.get(node - 1).amqp();
+    }
+
+    /** The port for AMQP with TLS. It is open when the settings have a certificate. */
+    public int tlsPort(int node) {
+        return nodes.get(node - 1).tls();
+    }
+
+    public int controlPort(int node) {
+        return nodes.get(node - 1).control();
+    }
+
+    public String metricsUrl(int node) {
+        return "http://" + host(node) + ":" + nodes.get(node - 1).metrics() + "/metrics";
+    }
+
+    public int adminPort() {
+        return adminPort;
+    }
+
+    public String adminUrl() {
+        return "http://" + LOOPBACK + ":" + adminPort;
+    }
+
+    /** Connects through this port, which may belong to a balancer. */
+    public static Connection connectTo(int port) throws Exception {
+        return connectTo(LOOPBACK, port);
+    }
+
+    @Override
+    public void launch(int node) throws IOException {
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", members(node)));
+    }
+
+    /** Starts a node whose settings name no other one. With an empty data folder it founds a cluster. */
+    public void launchAlone(int node) throws IOException {
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node)));
+    }
+
+    /** Starts a node that joins the other one if its data folder is empty. */
+    public void launchJoining(int node, int other) throws IOException {
+        String control = host(other) + ":" + controlPort(other);
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node), "LEVERET_JOIN", control));
+    }
+
+    private void launch(int node, Map<String, String> discovery) throws IOException {
+        // A second process on the same data would stop, and would replace the first one in the list of processes.
+        assertThat(isRunning(node)).as("rabbit%d runs already", node).isFalse();
+        Ports own = nodes.get(node - 1);
+        Map<String, String> environment = new HashMap<>(settings);
+        // The second compiler takes half of the time of a start, which does not pay off in a node that lives for
+        // minutes.
+        environment.putIfAbsent("LEVERET_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
+        // As on a larger machine, where messages pass from loop to loop.
+        environment.putIfAbsent("LEVERET_EVENT_LOOPS", "2");
+        // As long as clients here wait. When a busy machine elects for longer, refusing and cancelling would be no
+        // fault.
+        environment.putIfAbsent("LEVERET_PUBLISH_DEADLINE_SECONDS", "60");
+        environment.put(FIRST_NAME, nodeName(node));
+        environment.put("LEVERET_DATA", data(node).toString());
+        environment.putAll(discovery);
+        environment.put(FIRST_AMQP_PORT, String.valueOf(own.amqp()));
+        environment.put("LEVERET_METRICS_PORT", String.valueOf(own.metrics()));
+        if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
+            environment.put("LEVERET_TLS_PORT", String.valueOf(own.tls()));
+        }
+        environment.put("LEVERET_JAR", programs.equals(HOME) ? NodeProgram.jar() : jar(programs, "node-service"));
+        if (lab != null) {
+            environment.put("LEVERET_CLUSTER_INTERFACE", host(node));
+            environment.put("LEVERET_GUEST_REMOTE", "true");
+        }
+        run("rabbit" + node, lab == null ? List.of() : lab.on(node), "bin/run-node", environment);
+    }
+
+    /** Replaces the admin by one that asks only these nodes. */
+    public void restartAdmin(int... asked) throws IOException, InterruptedException {
+        process("admin").destroy();
+        assertThat(process("admin").waitFor(60, TimeUnit.SECONDS)).isTrue();
+        launchAdmin(IntStream.of(asked));
+        awaitReady("admin", LOOPBACK, adminPort);
+    }
+
+    private void launchAdmin(IntStream asked) throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        environment.put("LEVERET_ADMIN_PORT", String.valueOf(adminPort));
+        environment.put("LEVERET_DATA", folder().resolve("admin").toString());
+        environment.put(
+                "LEVERET_NODES",
+                String.join(
+                        ",",
+                        asked.mapToObj(node -> host(node) + ":" + controlPort(node))
+                                .toList()));
+        environment.put("LEVERET_JAR", jar(programs, "admin-ui"));
+        run("admin", List.of(), "bin/run-admin", environment);
+    }
+
+    private void run(String name, List<String> prefix, String script, Map<String, String> environment)
+            throws IOException {
+        List<String> command = new ArrayList<>(prefix);
+        command.add(programs.resolve(script).toString());
+        environment.put("LEVERET_SECRET_FILE", secret.toString());
+        run(name, command, environment);
+    }
+
+    private String members(int node) {
+        List<String> all = new ArrayList<>();
+        for (int i = 1; i <= Math.max(founders, node); i++) {
+            all.add(member(i));
+        }
+        return String.join(",", all);
+    }
+
+    private String member(int node) {
+        Ports own = nodes.get(node - 1);
+        return nodeName(node) + "=" + host(node) + ":" + own.link() + ":" + own.hazelcast() + ":" + own.raft() + ":"
+                + own.control();
+    }
+
+    /** Runs a node process that must stop without being asked, and returns its output. */
+    public Output runNode(Map<String, String> wrong) throws Exception {
+        int[] ports = FreePorts.find(5);
+        Map<String, String> environment = new HashMap<>();
+        environment.put("LEVERET_NODE_NAME", name(1));
+        environment.put(
+                "LEVERET_DATA", Files.createTempDirectory(folder(), "extra").toString());
+        environment.put(
+                "LEVERET_INITIAL_MEMBERS",
+                name(1) + "=" + LOOPBACK + ":" + ports[0] + ":" + ports[1] + ":" + ports[2] + ":" + ports[3]);
+        environment.put("LEVERET_AMQP_PORT", String.valueOf(ports[4]));
+        environment.put("LEVERET_METRICS_PORT", "none");
+        environment.put("LEVERET_JAR", jar("node-service"));
+        environment.putAll(wrong);
+        run("extra", List.of(), "bin/run-node", environment);
+        Process process = process("extra");
+        assertThat(process.waitFor(180, TimeUnit.SECONDS))
+                .as("the process ends")
+                .isTrue();
+        return new Output(process.exitValue(), Files.readString(folder().resolve("extra.log")), "");
+    }
+
+    /** The status of an unsigned GET. */
+    public int raw(int port, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + LOOPBACK + ":" + port + path);
+        return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+
+    public void restart(int node) throws IOException {
+        launch(node);
+        awaitUsable(node);
+    }
+
+    /** Starts the processes that an earlier test left stopped. Returns at once when all are running. */
+    public void startTheDead() throws IOException {
+        List<Integer> dead = new ArrayList<>();
+        for (int node = 1; node <= nodes.size(); node++) {
+            if (!isRunning(node)) {
+                launch(node);
+                dead.add(node);
+            }
+        }
+        dead.forEach(this::awaitUsable);
+    }
+
+    @Override
+    public boolean isUsable(int node) throws InterruptedException {
+        return isRunning(node) && isReady(host(node), controlPort(node));
+    }
+
+    /** Waits until the node accepts AMQP connections. */
+    public void awaitUsable(int node) {
+        awaitReady("rabbit" + node, host(node), controlPort(node));
+    }
+
+    private void awaitReady(String name, String host, int port) {
+        Awaitility.await(name + " is usable, see " + folder())
+                .atMost(USABLE_WITHIN)
+                .pollInterval(Duration.ofMillis(200))
+                .until(() -> {
+                    assertThat(process(name).isAlive())
+                            .as("%s runs, see %s", name, folder())
+                            .isTrue();
+                    return isReady(host, port);
+                });
+    }
+
+    private boolean isReady(String host, int port) throws InterruptedException {
+        try {
+            URI uri = URI.create("http://" + host + ":" + port + "/actuator/health/readiness");
+            HttpRequest request =
+                    HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(5)).build();
+            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Answer api(String method, String path, String body) throws IOException, InterruptedException {
+        return request(adminUrl() + path, method, body, Duration.ofSeconds(60));
+    }
+
+    /** Waits until the queue has this number of mirrors and all of them are in sync. */
+    public void awaitInSync(String queue, int mirrors) {
+        Awaitility.await(queue + " has " + mirrors + " mirrors in sync, see " + folder())
+                .pollInterval(Duration.ofMillis(200))
+                .untilAsserted(() -> {
+                    JsonNode seen = get("/api/queues/%2F/" + queue);
+                    assertThat(seen.path("slave_nodes").size()).isEqualTo(mirrors);
+                    assertThat(seen.path("synchronised_slave_nodes").size()).isEqualTo(mirrors);
+                });
+    }
+
+    /** Runs leveretctl against a node. */
+    public Output ctl(int node, String... words) throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of(programs.resolve("bin/leveretctl").toString(), "-n", nodeName(node)));
+        command.addAll(List.of(words));
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("LEVERET_SECRET_FILE", secret.toString());
+        builder.environment().put("LEVERET_CONTROL", host(node) + ":" + controlPort(node));
+        // For commands that name another node.
+        builder.environment().put("LEVERET_INITIAL_MEMBERS", members(nodes.size()));
+        File out = Files.createTempFile(folder(), "ctl", ".out").toFile();
+        File err = Files.createTempFile(folder(), "ctl", ".err").toFile();
+        Process process = builder.redirectOutput(out).redirectError(err).start();
+        // Longer than a reset waits, which then says what was in its way.
+        assertThat(process.waitFor(150, TimeUnit.SECONDS))
+                .as("%s ends", command)
+                .isTrue();
+        return new Output(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));
+    }
+
+    /** The packaged program of a module. */
+    static String jar(String module) {
+        return jar(HOME, module);
+    }
+
+    private static String jar(Path checkout, String module) {
+        try (var files = Files.list(checkout.resolve(module).resolve("target"))) {
+            return files.map(Path::toString)
+                    .filter(each -> each.contains("/" + module + "-") && each.endsWith(".jar"))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException(module + " is not packaged: run mvn package"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

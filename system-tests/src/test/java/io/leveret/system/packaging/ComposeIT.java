@@ -1,0 +1,80 @@
+package io.leveret.system.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Connection;
+import io.leveret.system.harness.Cluster;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@code docker-compose.yml} with a real Docker engine. {@link ContainersIT} has the tests that take longer. */
+@Tag("ci")
+@Tag("containers")
+class ComposeIT {
+    private static final String NETWORK = "leveret_cluster";
+    private static final int NODES_AND_ADMIN = 4;
+
+    @AutoClose
+    private DockerEngine engine;
+
+    @Test
+    void containersKeepTheirMessagesWhenAddressesChange() throws Exception {
+        engine = DockerEngine.withBuiltJars();
+        try (ComposeProject project = ComposeProject.ours(engine, "docker-compose.yml")) {
+            project.compose("up", "--detach");
+            project.awaitHealthy(NODES_AND_ADMIN);
+            engine.tell("healthy");
+            project.mirrorEverywhere();
+            project.publish();
+            project.awaitMirrors(2);
+            engine.tell("published");
+            for (int port : List.of(5673, 5674)) {
+                try (Connection direct = Cluster.connectTo(engine.address(), port)) {
+                    assertThat(direct.createChannel().messageCount(ComposeProject.QUEUE))
+                            .isEqualTo(ComposeProject.MESSAGES);
+                }
+            }
+            killTheLeader(project);
+            replaceAll(project);
+            assertThat(engine.docker(
+                            "exec", project.container("node1"), "rabbitmqctl", "-n", "rabbit@node2", "list_queues"))
+                    .containsPattern(ComposeProject.QUEUE + "\\s+" + ComposeProject.MESSAGES);
+        }
+    }
+
+    /** Another node still has the messages. The killed node returns with a new address, and the others find it. */
+    private void killTheLeader(ComposeProject project) throws Exception {
+        String killed = project.container(project.leader());
+        engine.docker("kill", killed);
+        project.assertAllMessagesAreThere();
+        engine.tell("read after the kill");
+
+        String taker = engine.docker("run", "--detach", "--network", NETWORK, "leveret", "sleep", "600");
+        engine.docker("start", killed);
+        project.awaitHealthy(NODES_AND_ADMIN);
+        project.awaitMirrors(2);
+        engine.docker("rm", "--force", taker.strip());
+        engine.tell("in sync again");
+    }
+
+    /** Removes all containers. New ones have other addresses and the same messages. */
+    private void replaceAll(ComposeProject project) throws Exception {
+        Set<String> before = addresses();
+        project.down();
+        engine.tell("down");
+        engine.docker("network", "create", "taker");
+        project.compose("up", "--detach", "balancer");
+        engine.tell("healthy again");
+        assertThat(addresses()).doesNotContainAnyElementsOf(before);
+        project.assertAllMessagesAreThere();
+    }
+
+    private Set<String> addresses() throws Exception {
+        String all = engine.docker(
+                "network", "inspect", "--format", "{{range .Containers}}{{.IPv4Address}} {{end}}", NETWORK);
+        return Set.of(all.strip().split(" "));
+    }
+}

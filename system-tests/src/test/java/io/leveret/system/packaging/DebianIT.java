@@ -1,0 +1,118 @@
+package io.leveret.system.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.system.harness.Cluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Installs, upgrades and removes the package in a container with Debian. The profile {@code containers} runs it. */
+@Tag("long")
+@Tag("containers")
+class DebianIT {
+    private static final String MACHINE = "machine";
+    private static final String PACKAGE = Cluster.HOME.resolve("deploy/debian/target/leveret.deb") + ":/leveret.deb:ro";
+
+    /** The container has its own namespace of control groups, and systemd must write to it. */
+    private static final String BOOT = """
+            mount -o remount,bind,rw /sys/fs/cgroup/systemd || mount -o remount,bind,rw /sys/fs/cgroup
+            container=docker exec /lib/systemd/systemd --unit=basic.target""";
+
+    @AutoClose
+    private static DockerEngine engine;
+
+    @BeforeAll
+    static void start() throws Exception {
+        engine = DockerEngine.withMaven();
+        engine.docker("network", "create", "office");
+    }
+
+    @AfterEach
+    void removeTheMachine() throws Exception {
+        engine.keep(shell("cat /node.log || journalctl --no-pager"));
+        engine.docker("rm", "--force", MACHINE);
+    }
+
+    @Test
+    void systemdRunsThePackageFromInstallationToRemoval() throws Exception {
+        boot(BOOT);
+        engine.await("systemd runs").untilAsserted(() -> shell("systemctl is-active basic.target"));
+
+        // Nothing here waits for the node: the installation ends when systemd has its notice.
+        shell("dpkg --install /leveret.deb");
+        assertThat(shell("systemctl is-active leveret")).isEqualTo("active");
+        shell("rabbitmqctl add_vhost kept");
+        engine.tell("installed");
+        assertThat(shell("systemctl is-enabled leveret leveret-admin")).isEqualTo("enabled\nenabled");
+        assertThat(shell("rabbitmq-plugins list")).contains("rabbitmq_management");
+        engine.await("the admin answers")
+                .untilAsserted(() -> assertThat(shell("curl -fsS -u guest:guest localhost:15672/api/vhosts"))
+                        .contains("kept"));
+
+        upgrade();
+
+        shell("dpkg --remove leveret");
+        assertThat(shell("pgrep -u leveret || command -v rabbitmqctl || echo gone"))
+                .isEqualTo("gone");
+        shell("dpkg --purge leveret; test ! -e /etc/leveret/rabbitmq.conf; dpkg --install /leveret.deb");
+        assertThat(shell("rabbitmqctl list_vhosts")).contains("kept");
+    }
+
+    /** The node starts again, with its data, its secret and the operator's settings. */
+    private void upgrade() throws Exception {
+        String secret = shell("cat /etc/leveret/secret");
+        shell("""
+                echo 'listeners.tcp.default = 5699' >>/etc/leveret/rabbitmq.conf
+                dpkg-deb --raw-extract /leveret.deb /next
+                sed -i 's/^Version: .*/&+next/' /next/DEBIAN/control
+                dpkg-deb -Znone --build /next /next.deb
+                dpkg --install /next.deb""");
+        engine.tell("upgraded");
+        assertThat(shell("rabbitmq-diagnostics listeners")).contains("5699");
+        assertThat(shell("rabbitmqctl list_vhosts")).contains("kept");
+        assertThat(shell("cat /etc/leveret/secret")).isEqualTo(secret);
+    }
+
+    @Test
+    void theCommandOfTheUnitRunsWithoutSystemd() throws Exception {
+        boot("sleep infinity");
+        shell("""
+                dpkg --install /leveret.deb
+                $(sed -n 's/^ExecStart=//p' /lib/systemd/system/leveret.service) >/node.log 2>&1 &
+                rabbitmqctl wait --pid $!""");
+
+        assertThat(shell("rabbitmqctl status")).contains("rabbit@" + MACHINE);
+        assertThat(shell("JAVA_TOOL_OPTIONS=-verbose:class rabbitmqctl ping | grep 'LeveretCtl source'"))
+                .contains("shared objects file");
+        assertThat(shell("runuser -u nobody -- rabbitmqctl --auto-complete cluster_s"))
+                .isEqualTo("cluster_status");
+        shell(
+                "test -s /usr/share/bash-completion/completions/rabbitmqctl -a -s /usr/share/zsh/vendor-completions/_leveretctl");
+        assertThat(shell("ps -o user= -C java")).isEqualTo("leveret");
+        assertThat(shell("runuser -u nobody rabbitmqctl status 2>&1 || true")).contains("Run the command with sudo");
+    }
+
+    private static void boot(String script) throws Exception {
+        engine.docker(
+                "run",
+                "--detach",
+                "--name=" + MACHINE,
+                "--hostname=" + MACHINE,
+                "--network=office",
+                "--cap-add=SYS_ADMIN",
+                "--cgroupns=private",
+                "--tmpfs=/run",
+                "--volume=" + PACKAGE,
+                "debian-with-systemd",
+                "sh",
+                "-ec",
+                script);
+    }
+
+    private static String shell(String script) throws Exception {
+        return engine.docker("exec", MACHINE, "sh", "-ec", script).strip();
+    }
+}

@@ -1,0 +1,144 @@
+package io.leveret.system.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Requirement;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * A Docker engine for one test, with a network of its own. The script {@code src/test/docker/engine} runs it. It stops
+ * with this process at the latest.
+ */
+final class DockerEngine implements AutoCloseable {
+    private static final Path SCRIPTS = Path.of("src/test/docker").toAbsolutePath();
+    /** Long enough to download the packages of the first image. */
+    private static final int COMMAND_SECONDS_MAX = 600;
+
+    private static final int END_SECONDS_MAX = 60;
+
+    private final long start = System.nanoTime();
+    private final Path folder;
+    private final Process process;
+    private final String address;
+
+    private DockerEngine(Path folder, Process process, String address) {
+        this.folder = folder;
+        this.process = process;
+        this.address = address;
+    }
+
+    /** An engine in which the Dockerfile gets the jars of this build, which saves minutes. */
+    static DockerEngine withBuiltJars() throws Exception {
+        return start().standIn("small");
+    }
+
+    /** An engine in which the Dockerfile compiles the sources. It also has Prometheus, and a Debian with systemd. */
+    static DockerEngine withMaven() throws Exception {
+        return start().standIn("large");
+    }
+
+    private static DockerEngine start() throws Exception {
+        Requirement.met(
+                "a Docker engine needs root, and Debian's docker.io, docker-compose, debootstrap, iptables and iproute2",
+                "/bin/sh",
+                "-c",
+                "PATH=$PATH:/usr/sbin:/sbin; [ $(id -u) = 0 ] && type dockerd docker docker-compose debootstrap iptables ip");
+        // The path must be short, because the folder contains a socket.
+        Path folder = Files.createTempDirectory(
+                Files.createDirectories(Cluster.HOME.resolve("system-tests/target/docker")), "");
+        Process process = new ProcessBuilder(SCRIPTS.resolve("engine").toString(), folder.toString())
+                .redirectError(folder.resolve("engine.err").toFile())
+                .start();
+        var said = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        String address = said.readLine();
+        assertThat(address)
+                .as("the engine starts; it says: %s", Files.readString(folder.resolve("engine.err")))
+                .isNotNull();
+        return new DockerEngine(folder, process, address);
+    }
+
+    /** The address of the published ports of containers. */
+    String address() {
+        return address;
+    }
+
+    private DockerEngine standIn(String size) throws Exception {
+        run(Map.of(), SCRIPTS.resolve("stand-ins").toString(), size, System.getProperty("localRepository", ""));
+        tell("base images");
+        return this;
+    }
+
+    /** Prints the time of a step. */
+    void tell(String step) {
+        System.out.printf(
+                "%d s: %s%n", Duration.ofNanos(System.nanoTime() - start).toSeconds(), step);
+    }
+
+    /** Adds to the file of logs that stays after the test. */
+    void keep(String logs) throws IOException {
+        Files.writeString(folder.resolve("containers.log"), logs, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    /** Waits long enough for six JVMs that start at the same time on a machine with two cores. */
+    ConditionFactory await(String what) {
+        return Awaitility.await(what + ", see " + folder)
+                .atMost(Duration.ofMinutes(5))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions();
+    }
+
+    String docker(String... words) throws Exception {
+        return run(
+                Map.of(), Stream.concat(Stream.of("docker"), Stream.of(words)).toArray(String[]::new));
+    }
+
+    /** Runs a command with this engine and returns its output. The command must succeed. */
+    String run(Map<String, String> environment, String... command) throws Exception {
+        File out = Files.createTempFile(folder, "command", ".out").toFile();
+        File err = Files.createTempFile(folder, "command", ".err").toFile();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(out).redirectError(err);
+        builder.environment().put("DOCKER_HOST", "unix://" + folder.resolve("socket"));
+        builder.environment().putAll(environment);
+        Process running = builder.start();
+        boolean hasEnded = running.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS);
+        running.destroyForcibly();
+        String said = Files.readString(out.toPath());
+        assertThat(hasEnded && running.exitValue() == 0)
+                .as("%s succeeds; it says: %s%s", List.of(command), said, Files.readString(err.toPath()))
+                .isTrue();
+        Files.delete(out.toPath());
+        Files.delete(err.toPath());
+        return said;
+    }
+
+    /** Stops the engine, and with it all containers, networks and mounts. The logs stay. */
+    @Override
+    public void close() throws IOException, InterruptedException {
+        process.getOutputStream().close();
+        if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+            files.sorted(Comparator.reverseOrder())
+                    .forEach(each -> each.toFile().delete());
+        }
+    }
+}

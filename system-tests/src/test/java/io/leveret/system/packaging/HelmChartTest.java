@@ -1,0 +1,162 @@
+package io.leveret.system.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.marcnuri.helm.Helm;
+import io.leveret.model.settings.Cookie;
+import io.leveret.model.settings.RabbitMqSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Helm renders values that were written for Bitnami's chart, and a node would take the result. No Kubernetes runs. */
+class HelmChartTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void theDefaultsPassLintAndAllHaveAnEffect() throws IOException {
+        var lint = new Helm(HelmRelease.CHART).lint().strict().call();
+        assertThat(lint.isFailed()).as("%s", lint.getMessages()).isFalse();
+
+        HelmRelease release = HelmRelease.of("");
+        assertThat(release.notes()).doesNotContain("These values");
+        RabbitMqSettings settings = release.settings("shop-leveret-0", folder);
+        assertThat(settings.remarks()).isEmpty();
+        assertThat(settings.environment().get("LEVERET_DEFAULT_PASS")).hasSize(24);
+        assertThat(release.spec("NetworkPolicy").findValuesAsString("port")).containsExactly("5672", "15672");
+    }
+
+    @Test
+    void oneNodeHasItsUserVolumeAndMemoryAlarm() throws IOException {
+        HelmRelease release = HelmRelease.of("1-single");
+
+        expect(release.spec("StatefulSet"), "/replicas", "1");
+        expect(release.spec("StatefulSet"), "/volumeClaimTemplates/0/spec/resources/requests/storage", "4Gi");
+        expect(release.pod(), "/containers/0/resources/limits/memory", "1Gi");
+        assertThat(release.settings("shop-leveret-0", folder).environment())
+                .containsEntry("LEVERET_DEFAULT_USER", "shop")
+                .containsEntry("LEVERET_DEFAULT_PASS", "tea-and-biscuits")
+                .containsEntry("LEVERET_SECRET", Cookie.secret("three-hares-one-field"))
+                .containsEntry("LEVERET_VM_MEMORY_HIGH_WATERMARK", "0.5")
+                .containsEntry("LEVERET_METRICS_PORT", "none");
+    }
+
+    @Test
+    void threeNodesFindEachOtherAndHaveTlsAndDefinitions() throws IOException {
+        HelmRelease release = HelmRelease.of("2-cluster-tls");
+        Map<String, String> node = release.settings("shop-leveret-1", folder).environment();
+
+        String headless = release.spec("StatefulSet").path("serviceName").asString();
+        expect(release.find("Service", headless), "/spec/publishNotReadyAddresses", "true");
+        List<String> hosts = Stream.of(0, 1, 2)
+                .map(pod -> "shop-leveret-" + pod + "." + headless + ".prod.svc.cluster.local")
+                .toList();
+        assertThat(node.get("LEVERET_INITIAL_MEMBERS").split(","))
+                .containsExactlyElementsOf(hosts.stream()
+                        .map(host -> "rabbit@" + host + "=" + host)
+                        .toList());
+        assertThat(node)
+                .containsEntry("LEVERET_CLUSTER_INTERFACE", hosts.get(1))
+                .containsEntry("LEVERET_AMQP_PORT", "5672")
+                .containsEntry("LEVERET_TLS_PORT", "5671")
+                .containsEntry("LEVERET_METRICS_PORT", "9419")
+                .containsEntry("LEVERET_CHANNEL_MAX", "512");
+        assertThat(release.file(node.get("LEVERET_TLS_KEY"))).isEqualTo("mq-tls/tls.key");
+        assertThat(release.file(node.get("LEVERET_LOAD_DEFINITIONS")))
+                .contains("\"password\": \"hare-in-clover\"", "ha-all")
+                .doesNotContain("{{");
+        expect(
+                release.pod(),
+                "/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0/topologyKey",
+                "kubernetes.io/hostname");
+        expect(release.spec("StatefulSet"), "/volumeClaimTemplates/0/spec/storageClassName", "fast");
+        expect(release.spec("PodDisruptionBudget"), "/minAvailable", "2");
+        expect(release.pod(), "/containers/0/image", "leveret:0.4.0");
+        assertThat(release.notes())
+                .contains("bitnami/rabbitmq is never pulled", "clustering.forceBoot: ", "clustering.rebalance: ");
+    }
+
+    @Test
+    void prometheusScrapesTheJobThatTheRulesName() {
+        HelmRelease release = HelmRelease.of("2-cluster-tls");
+        JsonNode service = release.find("Service", "shop-leveret-headless");
+        JsonNode monitor = release.spec("ServiceMonitor");
+
+        assertThat(service.at("/metadata/labels").properties())
+                .containsAll(monitor.at("/selector/matchLabels").properties());
+        expect(
+                HelmRelease.with(
+                        service.at("/spec/ports"),
+                        "name",
+                        monitor.at("/endpoints/0/port").asString()),
+                "/port",
+                "9419");
+        expect(service, "/metadata/labels/" + monitor.path("jobLabel").asString(), "shop-leveret");
+        expect(release.spec("PrometheusRule"), "/groups/0/rules/0/expr", "sum(up{job=\"shop-leveret\"}) < 3");
+        assertThat(release.spec("PrometheusRule").findValuesAsString("alert")).contains("LeveretNodePaused");
+    }
+
+    @Test
+    void existingSecretsBalancerAndIngressWorkOnceLdapIsOff() throws IOException {
+        assertThatThrownBy(() -> HelmRelease.of("3-ingress-existing-secret")).hasMessageContaining("ldap.enabled: ");
+        HelmRelease release = HelmRelease.of("3-ingress-existing-secret", "ldap.enabled=false");
+        RabbitMqSettings settings = release.settings("mq-2", folder);
+
+        assertThat(settings.environment())
+                .containsEntry("LEVERET_DEFAULT_PASS", "mq-credentials/rabbitmq-password")
+                .containsEntry("LEVERET_SECRET", Cookie.secret("mq-credentials/rabbitmq-erlang-cookie"));
+        assertThat(settings.remarks().toString()).contains("rabbitmq_auth_backend_ldap");
+        expect(release.find("Service", "mq"), "/spec/type", "LoadBalancer");
+        expect(release.find("Service", "mq"), "/spec/loadBalancerSourceRanges/0", "192.0.2.0/24");
+        expect(release.spec("Ingress"), "/tls/0/secretName", "mq.example.test-tls");
+        expect(release.spec("Ingress"), "/rules/0/http/paths/0/backend/service/name", "mq");
+        expect(release.pod(), "/initContainers/0/name", "sysctl");
+        assertThat(release.notes()).contains("communityPlugins: nothing is downloaded", "ldap.servers: ");
+    }
+
+    @Test
+    void rarerValuesHaveTheirEffectAndAMisspeltOneIsNamed() throws IOException {
+        HelmRelease release = HelmRelease.of("4-the-rest");
+        Map<String, String> node = release.settings("shop-rabbitmq-0", folder).environment();
+
+        assertThat(node)
+                .containsEntry("LEVERET_VM_MEMORY_HIGH_WATERMARK", "512MiB")
+                .containsEntry("LEVERET_LOOPBACK_USERS", "none");
+        assertThat(release.file(node.get("LEVERET_TLS_CA"))).startsWith("-----BEGIN CERTIFICATE");
+        expect(release.pod(), "/containers/0/image", "registry.example.test/mq/leveret:7");
+        expect(release.volumeAt("/var/lib/rabbitmq"), "/persistentVolumeClaim/claimName", "shop-data");
+        expect(release.find("ConfigMap", "shop-variables"), "/data/LEVERET_HEARTBEAT", "30");
+        expect(release.spec("PodDisruptionBudget"), "/maxUnavailable", "0");
+        assertThat(release.find("Service", "shop-rabbitmq").findValuesAsString("port"))
+                .containsExactly("5671", "15672");
+        assertThat(release.notes()).contains("no effect:\n  persistence.sise: this chart has no such value\n\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "clustering.enabled=false",
+                "persistence.existingClaim=one",
+                "auth.tls.enabled=true",
+                "auth.password=1234",
+                "configuration=lines",
+                "podAntiAffinityPreset=firm"
+            })
+    void aValueThatCannotWorkIsRefusedByItsName(String value) {
+        assertThatThrownBy(() -> HelmRelease.of("", "replicaCount=3", value))
+                .hasMessageContaining(value.split("=")[0] + ": ");
+    }
+
+    private static void expect(JsonNode object, String pointer, String value) {
+        assertThat(object.requiredAt(pointer).asString()).as(pointer).isEqualTo(value);
+    }
+}

@@ -1,0 +1,82 @@
+package io.leveret.system.ui;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import io.leveret.system.harness.Cluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Kills two of three nodes, one after the other, and reads in a real browser what the pages say at each moment. */
+@Order(1)
+@Tag("long")
+@Tag("browser")
+@Tag("incident")
+class IncidentPagesIT {
+    private static final String MIRRORED = "/queues/%2F/incident.mirrored";
+
+    @Test
+    void thePagesTellTheTruthThroughAnIncident() throws Exception {
+        Cluster cluster = Cluster.shared();
+        cluster.policy("incident", "mirrored", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
+        try (Connection connection = cluster.connect(3)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("incident.mirrored", true, false, false, Map.of());
+            channel.queueDeclare("incident.single", true, false, false, Map.of());
+        }
+        cluster.awaitInSync("incident.mirrored", 2);
+        try (Operator operator = new Operator(cluster)) {
+            operator.logsIn();
+            // Other tests may have left queues in other virtual hosts.
+            operator.opens("/?frame=1&shown=%2F");
+            operator.reads("#calm #safety", "1 queue has no mirroring policy", "1 queue would survive");
+            operator.picture("incident-before");
+            cluster.kill(3);
+            withOneNodeDown(operator);
+            cluster.kill(2);
+            withoutAMajority(operator);
+            operator.opens(MIRRORED);
+            cluster.startTheDead();
+            operator.reads("#verdict", "Safe", "3 of 3 copies are in sync");
+            operator.reads("#health.warn", "3 of 3 nodes");
+            operator.opens("/");
+            operator.reads("#calm #safety", "1 queue would survive");
+            assertThat(operator.reads("main", "What is safe")).doesNotContain("is down", "paused");
+        }
+    }
+
+    /** The overview has stayed open, so it must change by itself. */
+    private static void withOneNodeDown(Operator operator) throws IOException {
+        operator.reads("#health.bad", "2 of 3 nodes", "down");
+        operator.reads(
+                "#urgent #safety",
+                "1 queue has no leader",
+                "one more node would pause",
+                "All queues stop if",
+                "Start rabbit3@localhost.");
+        operator.reads(
+                "#dead-nodes section",
+                "rabbit3@localhost is down since",
+                "1 queue has no leader",
+                "leveret start rabbit3");
+        operator.picture("incident-one-down");
+    }
+
+    private static void withoutAMajority(Operator operator) throws IOException {
+        operator.reads("#health.bad", "1 of 3 nodes · paused, no majority");
+        operator.reads("#alarms section", "The cluster has no majority", "force_boot");
+        operator.picture("incident-two-down");
+        for (String page : List.of("/", "/cluster", MIRRORED, "/queues")) {
+            operator.opens(page);
+            assertThat(operator.reads("main", "Paused", "Start rabbit2@localhost and rabbit3@localhost."))
+                    .as(page)
+                    .doesNotContainPattern("\\bSafe\\b|would survive|Nothing to do");
+        }
+        operator.picture("incident-queues");
+    }
+}

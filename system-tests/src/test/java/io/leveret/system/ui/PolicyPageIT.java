@@ -1,0 +1,97 @@
+package io.leveret.system.ui;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import io.leveret.system.harness.Cluster;
+import java.io.IOException;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Mirrors a queue through the page of policies, with a real browser and a real cluster. */
+@Order(1)
+@Tag("ci")
+@Tag("browser")
+class PolicyPageIT {
+    private static final String QUEUE = "ha.page";
+
+    @Test
+    void theStepsOfTheGuidesMirrorAQueueAndNoClickLosesSomething() throws Exception {
+        Cluster cluster = Cluster.shared();
+        try (Connection connection = cluster.connect(1);
+                Operator operator = new Operator(cluster)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(QUEUE, true, false, false, Map.of());
+            channel.confirmSelect();
+            for (int i = 0; i < 200; i++) {
+                channel.basicPublish("", QUEUE, null, new byte[1_000]);
+            }
+            channel.waitForConfirmsOrDie(20_000);
+            operator.logsIn();
+            followTheGuide(operator, cluster);
+            tryChangesThatLoseSomething(operator);
+            deleteAndUndo(operator, cluster);
+            assertThat(channel.messageCount(QUEUE)).isEqualTo(200);
+        }
+    }
+
+    private static void followTheGuide(Operator operator, Cluster cluster) {
+        operator.clicks("Admin");
+        operator.clicks("Policies");
+        operator.clicks("Add / update a policy");
+        operator.enters("Name", "ha-all");
+        operator.enters("Pattern", "^ha\\.");
+        operator.enters("Key 1", "ha-mode");
+        operator.enters("Value 1", "all");
+        operator.reads("#policy-preview", "queue matches, it would apply to all");
+        operator.clicks("Add policy");
+        operator.reads(".banner.ok", "ha-all in / is saved");
+        awaitMirrors(cluster, 2);
+    }
+
+    private static void tryChangesThatLoseSomething(Operator operator) throws IOException {
+        operator.opens("/operator-policies");
+        operator.enters("Name", "short");
+        operator.enters("Pattern", "^ha\\.");
+        operator.enters("Key 1", "max-length");
+        operator.enters("Value 1", "10");
+        operator.enters("Type 1", "Number");
+        operator.clicks("Add operator policy");
+        operator.reads("button[value=confirm]", "risk messages of 1 queue");
+
+        operator.opens("/policies?in=%2F&edit=ha-all");
+        operator.enters("Pattern", "^other");
+        operator.clicks("Update policy");
+        operator.reads("button[value=confirm]", "drop 2 mirrors");
+        operator.picture("policy-narrowed");
+    }
+
+    private static void deleteAndUndo(Operator operator, Cluster cluster) throws IOException {
+        operator.opens("/policies?name=ha-all");
+        operator.clicks("Delete");
+        operator.reads("main", "Delete policy ha-all in /?", "2 mirrors would be dropped", QUEUE);
+        operator.picture("policy-question");
+        awaitMirrors(cluster, 2);
+        operator.clicks("Delete policy, drop 2 mirrors");
+        operator.reads(".banner.ok", "is deleted");
+        operator.picture("policy-deleted");
+        awaitMirrors(cluster, 0);
+        operator.clicks("Undo");
+        operator.reads(".banner.ok", "is as it was before");
+        awaitMirrors(cluster, 2);
+        operator.opens("/history");
+        operator.reads("main", "delete policy ha-all", "save policy ha-all");
+    }
+
+    private static void awaitMirrors(Cluster cluster, int count) {
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(cluster.get("/api/queues/%2F/" + QUEUE)
+                                .path("slave_nodes")
+                                .size())
+                        .isEqualTo(count));
+    }
+}

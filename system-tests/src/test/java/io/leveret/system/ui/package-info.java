@@ -1,0 +1,2 @@
+/** The management UI in a real browser. */
+package io.leveret.system.ui;

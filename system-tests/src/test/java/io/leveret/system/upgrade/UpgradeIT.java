@@ -1,0 +1,193 @@
+package io.leveret.system.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.MessageProperties;
+import io.leveret.system.harness.BrokerCluster;
+import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Release;
+import io.leveret.system.workload.History;
+import io.leveret.system.workload.Workload;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Upgrades a cluster from the last release to this checkout, node by node and under load. */
+@Tag("ci")
+@Tag("upgrade")
+class UpgradeIT {
+    private static final Path PRESENT = BrokerCluster.HOME;
+    private static final int NODES = 3;
+    private static final int KEPT_MESSAGES = 100;
+    private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
+
+    private final History history = new History();
+
+    /** Queues that nobody reads before the end. */
+    private final List<String> kept = new ArrayList<>();
+
+    private Path former;
+    private Cluster cluster;
+
+    @BeforeEach
+    void startTheLastRelease() throws Exception {
+        former = Release.last().build();
+        cluster = Cluster.startFrom(former, "upgrade", NODES);
+        cluster.policy("all", "^all", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
+        for (int node = 1; node <= NODES; node++) {
+            try (Connection connection = cluster.connect(node)) {
+                connection.createChannel().queueDeclare(BUSY.get(node - 1), true, false, false, Map.of());
+            }
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void nodesGoForthAndBackUnderLoadAndNothingIsLost() throws Exception {
+        StoredState state = StoredState.in(cluster);
+        Answers answers = new Answers(cluster);
+        List<String> formerFlags = flags(former, 1, "enabled");
+        assertThat(formerFlags).contains("queue_backup");
+        long start = System.nanoTime();
+        try (Workload load = new Workload(cluster, NODES, BUSY, history)) {
+            work();
+            cluster.stop(1);
+            startAs(PRESENT, 1);
+            // A new mirror takes over from an old leader, and reads a journal that was not closed.
+            cluster.kill(2);
+            startAs(PRESENT, 2);
+            expectMixed(formerFlags);
+            // The way back is open while an old node keeps the new flags off.
+            cluster.kill(1);
+            startAs(former, 1);
+            cluster.stop(1);
+            startAs(PRESENT, 1);
+            cluster.stop(3);
+            startAs(PRESENT, 3);
+            await().untilAsserted(
+                            () -> assertThat(flags(PRESENT, 2, "disabled")).isEmpty());
+
+            load.stopPublishing();
+            await().until(load::isAnswered);
+            await().untilAsserted(() -> assertThat(history.missing()).isZero());
+        }
+        assertThat(history.problems(start)).isEmpty();
+        expectKept();
+        answers.expectKept();
+        state.expectWhole();
+        System.out.printf(
+                "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
+                history.confirmed(), history.repeated(), kept.size());
+    }
+
+    private void startAs(Path release, int node) throws Exception {
+        cluster.useProgramsOf(release);
+        cluster.restart(node);
+        work();
+    }
+
+    /** Changes definitions through each node, and waits until all mirrors are in sync and the load flows. */
+    private void work() throws Exception {
+        for (int node = 1; node <= NODES; node++) {
+            keep(node, "single." + kept.size());
+            keep(node, "all.kept." + kept.size());
+        }
+        cluster.policy("changing", "^single", "{\"max-length\":" + (KEPT_MESSAGES + kept.size()) + "}");
+        BUSY.forEach(each -> cluster.awaitInSync(each, NODES - 1));
+        kept.stream().filter(each -> each.startsWith("all")).forEach(each -> cluster.awaitInSync(each, NODES - 1));
+        long before = history.confirmed();
+        await().until(() -> history.confirmed() > before + 1_000);
+    }
+
+    /** Declares on one node, and publishes on the next. */
+    private void keep(int node, String name) throws Exception {
+        try (Connection declaring = cluster.connect(node);
+                Connection publishing = cluster.connect(node % NODES + 1)) {
+            Channel channel = declaring.createChannel();
+            channel.exchangeDeclare(name, "fanout", true);
+            channel.queueDeclare(name, true, false, false, Map.of());
+            channel.queueBind(name, name, "");
+            channel = publishing.createChannel();
+            channel.confirmSelect();
+            for (int i = 0; i < KEPT_MESSAGES; i++) {
+                channel.basicPublish(name, "", MessageProperties.PERSISTENT_BASIC, body(name, i));
+            }
+            channel.waitForConfirmsOrDie(60_000);
+        }
+        kept.add(name);
+    }
+
+    private void expectKept() throws Exception {
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            for (String name : kept) {
+                channel.exchangeDeclarePassive(name);
+                assertThat(channel.messageCount(name)).as(name).isEqualTo(KEPT_MESSAGES);
+                for (int i = 0; i < KEPT_MESSAGES; i++) {
+                    assertThat(channel.basicGet(name, true).getBody()).isEqualTo(body(name, i));
+                }
+            }
+        }
+    }
+
+    private static byte[] body(String queue, int number) {
+        return (queue + " " + number).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Only node 3 is old. Tools of each release ask a node of the other. */
+    private void expectMixed(List<String> formerFlags) throws Exception {
+        String status = ctl(PRESENT, 1, "cluster_status");
+        System.out.println(status);
+        assertThat(status).contains("raft: leader", "version: " + Release.last().version());
+        assertThat(flags(PRESENT, 1, "enabled")).containsExactlyInAnyOrderElementsOf(formerFlags);
+        for (String flag : flags(PRESENT, 1, "disabled")) {
+            assertThat(cluster.ctl(1, "enable_feature_flag", flag).err())
+                    .contains(Cluster.name(3))
+                    .doesNotContain(Cluster.name(2));
+        }
+        expectTools(former, 1);
+        expectTools(PRESENT, 3);
+        cluster.restartAdmin(1, 2, 3);
+    }
+
+    private void expectTools(Path release, int node) throws Exception {
+        ctl(release, node, "add_vhost", "through" + node);
+        assertThat(ctl(release, node, "cluster_status")).contains(Cluster.name(2));
+        assertThat(ctl(release, node, "list_queues")).contains(BUSY);
+        cluster.restartAdmin(node);
+        cluster.policy("through" + node, "^none", "{\"max-length\":1}");
+        for (String list : List.of("overview", "nodes", "queues", "channels", "definitions", "feature-flags")) {
+            assertThat(cluster.get("/api/" + list).size()).as(list).isPositive();
+        }
+    }
+
+    private List<String> flags(Path release, int node, String state) throws Exception {
+        return ctl(release, node, "list_feature_flags")
+                .lines()
+                .filter(line -> line.endsWith("\t" + state))
+                .map(line -> line.split("\t")[0])
+                .toList();
+    }
+
+    private String ctl(Path release, int node, String... words) throws Exception {
+        cluster.useProgramsOf(release);
+        Cluster.Output output = cluster.ctl(node, words);
+        assertThat(output.code()).as(output.err()).isZero();
+        return output.out();
+    }
+}
