@@ -2,9 +2,11 @@ package io.leveret.node;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.peer.PeerAnswer;
 import io.leveret.node.cluster.peer.PeerRequests;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,12 +23,13 @@ import org.jspecify.annotations.Nullable;
  * every node. Otherwise a publish to a new queue through another node could have no route, and would be dropped and
  * confirmed.
  *
- * <p>One round of requests at a time serves all callers that came before it began. Nodes without a link are skipped,
- * and a node without an answer is waited for {@link #ANSWER_NANOS_MAX} at most. Owned by one executor. Bound: one entry
- * per caller.
+ * <p>One round of requests at a time serves all callers that came before it began. A node that is up may serve clients
+ * before its link is, for example just after a restart. So a round waits for each node until it answers or is recorded
+ * as down, for {@link #ANSWER_NANOS_MAX} at most. Owned by one executor. Bound: one entry per caller.
  */
 final class MetadataBarrier {
     static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Supplier<List<NodeName>> others;
     private final Supplier<LogPoint> lastApplied;
@@ -73,14 +76,35 @@ final class MetadataBarrier {
         isAsking = true;
         List<CompletableFuture<@Nullable Void>> served = waiting;
         waiting = new ArrayList<>();
-        CompletableFuture<?>[] answers = others.get().stream()
-                .map(each -> requests.ask(each, lastApplied.get().bytes(), ANSWER_NANOS_MAX)
-                        .toCompletableFuture())
-                .toArray(CompletableFuture[]::new);
+        LogPoint point = lastApplied.get();
+        CompletableFuture<?>[] answers =
+                others.get().stream().map(each -> appliedBy(each, point)).toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(answers).thenRun(() -> {
             isAsking = false;
             served.forEach(each -> each.complete(null));
             ask();
+        });
+    }
+
+    private CompletableFuture<@Nullable Void> appliedBy(NodeName node, LogPoint point) {
+        CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+        Cancellable deadline = executor.schedule(() -> done.complete(null), ANSWER_NANOS_MAX);
+        done.thenRun(deadline::cancel);
+        askUntil(done, node, point);
+        return done;
+    }
+
+    private void askUntil(CompletableFuture<@Nullable Void> done, NodeName node, LogPoint point) {
+        if (done.isDone() || !others.get().contains(node)) {
+            done.complete(null);
+            return;
+        }
+        requests.ask(node, point.bytes(), ANSWER_NANOS_MAX).thenAccept(answer -> {
+            if (answer instanceof PeerAnswer.Answered || answer instanceof PeerAnswer.Refused) {
+                done.complete(null);
+            } else {
+                executor.schedule(() -> askUntil(done, node, point), RETRY_NANOS);
+            }
         });
     }
 }

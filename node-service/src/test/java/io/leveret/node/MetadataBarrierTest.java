@@ -14,6 +14,7 @@ import io.leveret.node.runtime.SecureRandomness;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -37,6 +38,7 @@ class MetadataBarrierTest {
         final HeldTimers timers = new HeldTimers(loops.next(), false);
         final MetadataBarrier barrier;
         final int port;
+        volatile boolean isOtherUp = true;
 
         End(NodeName name, NodeName other) {
             transport = new NettyPeerTransport(
@@ -44,7 +46,7 @@ class MetadataBarrierTest {
                     loops,
                     new SecureRandomness());
             barrier = new MetadataBarrier(
-                    () -> List.of(other),
+                    () -> isOtherUp ? List.of(other) : List.of(),
                     () -> new LogPoint(0, 1, 2),
                     point -> {
                         assertThat(point).isEqualTo(new LogPoint(0, 1, 2));
@@ -134,19 +136,35 @@ class MetadataBarrierTest {
     }
 
     @Test
-    void doesNotWaitForAPeerWithoutALink() {
+    void waitsForTheLinkOfAPeerThatHasJustRestarted() {
         CompletableFuture<?> known = known();
+        HeldTimers.Timer retry = retry();
+
+        link();
+        assertThat(known).isNotDone();
+        a.timers.execute(retry.task());
+        asked().complete("applied");
+
         await().until(known::isDone);
-        assertThat(a.timers.held).isEmpty();
-        assertThat(b.asked).isEmpty();
     }
 
     @Test
-    void stopsWaitingWhenTheLinkEnds() {
-        link();
+    void stopsWaitingWhenAPeerWithoutALinkIsRecordedAsDown() {
         CompletableFuture<?> known = known();
-        asked();
-        b.transport.close();
+        HeldTimers.Timer retry = retry();
+
+        a.isOtherUp = false;
+        a.timers.execute(retry.task());
+
         await().until(known::isDone);
+    }
+
+    private HeldTimers.Timer retry() {
+        return await().until(
+                        () -> a.timers.held.stream()
+                                .filter(each -> each.nanos() < MetadataBarrier.ANSWER_NANOS_MAX)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 }
