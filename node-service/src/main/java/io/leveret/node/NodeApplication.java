@@ -2,6 +2,8 @@ package io.leveret.node;
 
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.config.ConfigException;
+import io.leveret.node.config.NodeConfig;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.NamedThreads;
 import java.io.File;

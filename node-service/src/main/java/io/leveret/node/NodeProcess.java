@@ -1,9 +1,18 @@
 package io.leveret.node;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.control.ControlScope;
-import io.leveret.node.control.MemberControl;
-import io.leveret.node.control.NodeControl;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.config.PartSettings;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.scope.MemberControl;
+import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.lifecycle.Admission;
+import io.leveret.node.lifecycle.ClosedFolder;
+import io.leveret.node.lifecycle.ClusterEntry;
+import io.leveret.node.lifecycle.DataFolder;
+import io.leveret.node.lifecycle.ForgottenException;
+import io.leveret.node.lifecycle.ProcessState;
+import io.leveret.node.lifecycle.Setback;
 import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FaultHandler;
@@ -44,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * <p>A standby is in the state waiting before it starts, as long as another process has the data folder. A stopped
  * node is in the state leaving while it is reset.
  */
-final class NodeProcess implements NodeControl, MemberCommands.Host {
+public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
     private final NodeConfig config;
@@ -72,7 +81,7 @@ final class NodeProcess implements NodeControl, MemberCommands.Host {
      * @param tls null when TLS is not configured
      * @param readiness receives whether clients can be served
      */
-    NodeProcess(
+    public NodeProcess(
             NodeConfig config,
             FaultHandler faults,
             String version,
@@ -99,13 +108,13 @@ final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     /** In any state of the broker. Empty if their folder cannot be read. */
-    Optional<Long> messagesSetAside() {
+    public Optional<Long> messagesSetAside() {
         return Optional.ofNullable(setAside.glance())
                 .map(all -> all.stream().mapToLong(SetAsideQueue::messages).sum());
     }
 
     /** Empty while the broker is stopped or starting. */
-    Optional<BrokerMetrics> metrics() {
+    public Optional<BrokerMetrics> metrics() {
         Broker running = broker;
         return running == null || state.isStarting() ? Optional.empty() : running.metrics();
     }
@@ -121,7 +130,7 @@ final class NodeProcess implements NodeControl, MemberCommands.Host {
      *
      * @throws IllegalStateException when the broker cannot start
      */
-    void boot() {
+    public void boot() {
         synchronized (lock) {
             startUnlessStopped();
         }

@@ -1,10 +1,15 @@
 package io.leveret.node;
 
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.config.PartSettings;
+import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.ControlApi;
-import io.leveret.node.control.ControlScope;
-import io.leveret.node.control.ControlServer;
+import io.leveret.node.control.http.ControlServer;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.prometheus.MetricsServer;
 import io.leveret.node.runtime.FatalFaultHandler;
+import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsMaterial;
@@ -16,7 +21,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /** A {@link NodeProcess} with its certificates and its HTTP servers. */
-final class ServedNode implements AutoCloseable {
+public final class ServedNode implements AutoCloseable {
     static final String VERSION =
             Objects.requireNonNullElse(ServedNode.class.getPackage().getImplementationVersion(), "unpackaged");
 
@@ -29,7 +34,7 @@ final class ServedNode implements AutoCloseable {
      *
      * @throws RuntimeException when a port is taken, or a certificate cannot be used
      */
-    ServedNode(NodeConfig config) {
+    public ServedNode(NodeConfig config) {
         convertOldData(config);
         TlsSettings tls = config.tls();
         TlsMaterial material =
@@ -62,7 +67,7 @@ final class ServedNode implements AutoCloseable {
     }
 
     /** See {@link NodeProcess#boot}. */
-    void boot() {
+    public void boot() {
         process.boot();
     }
 
@@ -74,7 +79,7 @@ final class ServedNode implements AutoCloseable {
     }
 
     /** Closes all at once, and tells no other node. */
-    void abandon() {
+    public void abandon() {
         process.abandon();
         opened.close();
     }

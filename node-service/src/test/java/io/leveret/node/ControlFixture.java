@@ -15,6 +15,9 @@ import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.federation.Federation;
+import io.leveret.node.bridge.shovel.Shovels;
+import io.leveret.node.bridge.shovel.StaticShovels;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
@@ -29,21 +32,22 @@ import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
-import io.leveret.node.cluster.metadata.StoredMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
+import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
-import io.leveret.node.control.ControlScope;
-import io.leveret.node.control.ControlServer;
-import io.leveret.node.control.FollowedCluster;
-import io.leveret.node.control.MemberControl;
-import io.leveret.node.control.NodeControl;
-import io.leveret.node.federation.Federation;
+import io.leveret.node.control.definitions.FollowedCluster;
+import io.leveret.node.control.http.ControlServer;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.scope.MemberControl;
+import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.coordination.Evictions;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
 import io.leveret.node.runtime.DiskDeadline;
@@ -55,8 +59,6 @@ import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAside;
-import io.leveret.node.shovel.Shovels;
-import io.leveret.node.shovel.StaticShovels;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -76,8 +78,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /** A node with real queues behind a real HTTP server. Its metadata are in memory. */
-final class ControlFixture implements AutoCloseable, NodeControl {
-    static final String SECRET = "a secret of enough letters";
+public final class ControlFixture implements AutoCloseable, NodeControl {
+    public static final String SECRET = "a secret of enough letters";
 
     private final RecordedFaults faults = new RecordedFaults();
     private final EventLoops loops;
@@ -91,18 +93,18 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Bridges bridges;
     private final ControlScope scope;
-    final DiskDeadline diskDeadline = new DiskDeadline(Duration.ofMillis(100), new SystemClock());
-    final int port;
-    final int amqpPort;
+    public final DiskDeadline diskDeadline = new DiskDeadline(Duration.ofMillis(100), new SystemClock());
+    public final int port;
+    public final int amqpPort;
     boolean isStopped;
-    int callerVersion = ControlVersion.CURRENT;
+    public int callerVersion = ControlVersion.CURRENT;
 
-    ControlFixture(Path folder) throws Exception {
+    public ControlFixture(Path folder) throws Exception {
         this(folder, Map.of());
     }
 
     /** @param environment further settings */
-    ControlFixture(Path folder, Map<String, String> environment) throws Exception {
+    public ControlFixture(Path folder, Map<String, String> environment) throws Exception {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(Map.of("LEVERET_SECRET", SECRET, "LEVERET_DATA", folder.toString(), "LEVERET_BIND", "127.0.0.1"));
         NodeConfig config = NodeConfig.fromEnvironment(all);
@@ -214,7 +216,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */
-    void breakQueue(QueueName queue) {
+    public void breakQueue(QueueName queue) {
         long incarnation =
                 Objects.requireNonNull(store.cluster().placement(queue)).incarnation();
         LocalReplica replica = await().until(() -> replicas.replica(incarnation), Objects::nonNull);
@@ -224,36 +226,36 @@ final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     /** The clients of the node, which alarms block. */
-    ConnectionRegistry connections() {
+    public ConnectionRegistry connections() {
         return amqp.connections();
     }
 
     /** Records this node as down, as the other nodes do when they have no contact with it. */
-    void giveUp() {
+    public void giveUp() {
         store.propose(new ClusterCommand.NodeDown(store.localNode(), store.boot()));
     }
 
     /** Checks the status of a reply. */
-    static void expect(int status, Reply reply) {
+    public static void expect(int status, Reply reply) {
         assertThat(reply.status()).as("%s", reply.body()).isEqualTo(status);
     }
 
-    static void expect(int status, String part, Reply reply) {
+    public static void expect(int status, String part, Reply reply) {
         expect(status, reply);
         assertThat(reply.body()).contains(part);
     }
 
-    record Reply(int status, String body, HttpResponse<String> response) {}
+    public record Reply(int status, String body, HttpResponse<String> response) {}
 
-    Reply get(String path) {
+    public Reply get(String path) {
         return ask("GET", path, "", "");
     }
 
-    Reply ask(String method, String path, String body) {
+    public Reply ask(String method, String path, String body) {
         return ask(method, path, body, "");
     }
 
-    Reply ask(String method, String path, String body, String user) {
+    public Reply ask(String method, String path, String body, String user) {
         return send(
                 method,
                 path,
@@ -264,7 +266,7 @@ final class ControlFixture implements AutoCloseable, NodeControl {
                 UUID.randomUUID().toString());
     }
 
-    Reply send(String method, String path, String body, String user, String secret, long millis, String nonce) {
+    public Reply send(String method, String path, String body, String user, String secret, long millis, String nonce) {
         String target = "/control" + path;
         ControlSignature.Request signed =
                 new ControlSignature.Request(method, target, user, Long.toString(millis), nonce);

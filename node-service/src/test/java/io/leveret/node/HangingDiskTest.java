@@ -14,6 +14,8 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAside;

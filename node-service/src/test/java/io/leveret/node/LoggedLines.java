@@ -12,11 +12,11 @@ import org.awaitility.Awaitility;
 import org.slf4j.LoggerFactory;
 
 /** What the nodes of this process log until this is closed. Any thread. */
-final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.leveret");
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
-    LoggedLines() {
+    public LoggedLines() {
         start();
         logger.setLevel(Level.INFO);
         logger.addAppender(this);
@@ -27,11 +27,11 @@ final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoClose
         lines.add(event.getFormattedMessage());
     }
 
-    boolean has(String part) {
+    public boolean has(String part) {
         return lines.stream().anyMatch(each -> each.contains(part));
     }
 
-    void await(String part) {
+    public void await(String part) {
         Awaitility.await().untilAsserted(() -> assertThat(lines).anyMatch(each -> each.contains(part)));
     }
 

@@ -10,6 +10,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.config.NodeConfig;
 import io.leveret.node.runtime.FaultHandler;
 import java.nio.file.Files;
 import java.nio.file.Path;

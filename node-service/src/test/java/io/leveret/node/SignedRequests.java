@@ -10,14 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /** Asks the control API of a node that has {@link ControlFixture#SECRET}. */
-final class SignedRequests {
+public final class SignedRequests {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private SignedRequests() {}
 
     /** @param body JSON with single quotes */
-    static HttpResponse<String> send(MemberAddress address, String method, String target, String body, String user)
-            throws Exception {
+    public static HttpResponse<String> send(
+            MemberAddress address, String method, String target, String body, String user) throws Exception {
         String millis = Long.toString(System.currentTimeMillis());
         String nonce = UUID.randomUUID().toString();
         byte[] bytes = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);

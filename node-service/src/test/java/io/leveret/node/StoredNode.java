@@ -7,6 +7,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.config.PartSettings;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.upgrade.DataUpgrade;
 import java.io.IOException;

@@ -9,9 +9,10 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.metadata.RatisMetadataStore;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
-import io.leveret.node.control.ControlServer;
+import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import java.net.InetSocketAddress;
@@ -37,25 +38,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes with their control APIs, in this process. */
 @Timeout(300)
-abstract class WholeNodesTest {
-    static final int MESSAGES = 200;
+public abstract class WholeNodesTest {
+    public static final int MESSAGES = 200;
 
     @TempDir
-    Path folder;
+    public Path folder;
 
-    final Queue<String> fatal = new ConcurrentLinkedQueue<>();
-    final List<Node> nodes = new ArrayList<>();
+    public final Queue<String> fatal = new ConcurrentLinkedQueue<>();
+    public final List<Node> nodes = new ArrayList<>();
     final Iterator<Integer> ports = FreePorts.choose(30).iterator();
-    final ExecutorService threads = Executors.newCachedThreadPool();
+    public final ExecutorService threads = Executors.newCachedThreadPool();
 
-    final class Node {
-        final Map<String, String> environment = new HashMap<>();
-        final MemberAddress address;
+    public final class Node {
+        public final Map<String, String> environment = new HashMap<>();
+        public final MemberAddress address;
         final int amqpPort = ports.next();
-        NodeProcess process;
-        ControlServer server;
+        public NodeProcess process;
+        public ControlServer server;
 
-        Node(String name, Map<String, String> further, Node... listed) throws Exception {
+        public Node(String name, Map<String, String> further, Node... listed) throws Exception {
             address = new MemberAddress(
                     new NodeName(name), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
             environment.putAll(further);
@@ -71,7 +72,7 @@ abstract class WholeNodesTest {
             nodes.add(this);
         }
 
-        void listen() throws Exception {
+        public void listen() throws Exception {
             server = new ControlServer(
                     new InetSocketAddress(address.host(), address.controlPort()),
                     ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()),
@@ -79,13 +80,13 @@ abstract class WholeNodesTest {
         }
 
         /** Lets a node that has not started yet read its environment again. */
-        void configureAgain() throws Exception {
+        public void configureAgain() throws Exception {
             server.close();
             process = newProcess();
             listen();
         }
 
-        NodeProcess newProcess() {
+        public NodeProcess newProcess() {
             return new NodeProcess(
                     NodeConfig.fromEnvironment(environment),
                     (what, cause) -> fatal.add(what + ": " + cause),
@@ -95,27 +96,27 @@ abstract class WholeNodesTest {
         }
 
         /** Ends the process without a word to the others. */
-        void kill() {
+        public void kill() {
             server.close();
             process.abandon();
         }
 
         /** A new process after {@link #kill}, whose broker has not started yet. */
-        Node revived() throws Exception {
+        public Node revived() throws Exception {
             process = newProcess();
             listen();
             return this;
         }
 
-        Path data() {
+        public Path data() {
             return Path.of(environment.get("LEVERET_DATA"));
         }
 
-        RatisMetadataStore store() {
+        public RatisMetadataStore store() {
             return (RatisMetadataStore) process.scope().store();
         }
 
-        void awaitMembers(String... names) {
+        public void awaitMembers(String... names) {
             await().untilAsserted(() -> {
                 assertThat(store().voters()).map(NodeName::value).containsExactlyInAnyOrder(names);
                 assertThat(store().cluster().nodes().keySet())
@@ -127,22 +128,22 @@ abstract class WholeNodesTest {
             });
         }
 
-        HttpResponse<String> ask(String method, String path, String body) throws Exception {
+        public HttpResponse<String> ask(String method, String path, String body) throws Exception {
             return SignedRequests.send(address, method, "/control" + path, body, "");
         }
 
-        void awaitStatus(String... parts) {
+        public void awaitStatus(String... parts) {
             await().untilAsserted(
                             () -> assertThat(ask("GET", "/members", "").body()).contains(parts));
         }
 
-        Connection connect() throws Exception {
+        public Connection connect() throws Exception {
             ConnectionFactory factory = new ConnectionFactory();
             factory.setPort(amqpPort);
             return factory.newConnection();
         }
 
-        void fill(String queue) throws Exception {
+        public void fill(String queue) throws Exception {
             try (Connection connection = connect()) {
                 Channel channel = connection.createChannel();
                 channel.queueDeclare(queue, true, false, false, null);
@@ -154,7 +155,7 @@ abstract class WholeNodesTest {
             }
         }
 
-        void expectAll(String queue) throws Exception {
+        public void expectAll(String queue) throws Exception {
             try (Connection connection = connect()) {
                 Channel channel = connection.createChannel();
                 for (int i = 0; i < MESSAGES; i++) {
@@ -174,7 +175,7 @@ abstract class WholeNodesTest {
         assertThat(fatal).isEmpty();
     }
 
-    void atOnce(Consumer<NodeProcess> action, Node... all) throws Exception {
+    public void atOnce(Consumer<NodeProcess> action, Node... all) throws Exception {
         List<Callable<Object>> calls = Stream.of(all)
                 .map(each -> Executors.callable(() -> action.accept(each.process)))
                 .toList();

@@ -1,12 +1,12 @@
 package io.leveret.node.upgrade;
 
 import io.leveret.node.cluster.discovery.RosterFile;
-import io.leveret.node.cluster.metadata.FeatureFile;
+import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ForceBootReport;
-import io.leveret.node.cluster.metadata.FormatOneMetadata;
-import io.leveret.node.cluster.metadata.MetadataFolder;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.progress.Progress;
+import io.leveret.node.cluster.raft.FormatOneMetadata;
+import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.replication.DeliveredAtStop;
 import io.leveret.node.journal.FormatOneJournal;
 import io.leveret.node.journal.JournalVersions;

@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.node.control.resource.Resources;
 import io.leveret.node.runtime.SystemClock;
 import java.util.List;
 

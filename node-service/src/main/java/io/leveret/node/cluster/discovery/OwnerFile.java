@@ -4,7 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import io.leveret.node.cluster.metadata.MetadataFolder;
+import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Path;

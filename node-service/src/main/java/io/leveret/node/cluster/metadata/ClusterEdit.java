@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** The next image while it is built from an image and one log entry. It also collects the delta. One thread. */
-final class ClusterEdit {
+public final class ClusterEdit {
     /**
      * More than the number of proposals that a client may have unanswered, so no result is dropped that is still
      * needed.
@@ -62,7 +62,7 @@ final class ClusterEdit {
     /** An edit of the empty image. */
     ClusterEdit() {}
 
-    ClusterEdit(ClusterImage from, long entry) {
+    public ClusterEdit(ClusterImage from, long entry) {
         definitions = from.definitions;
         nodes = from.nodes;
         addresses = from.addresses;
@@ -150,8 +150,7 @@ final class ClusterEdit {
     }
 
     /** The mirroring policy of a queue, from its ha-* keys; null when it has none. */
-    @Nullable
-    MirroringPolicy mirroring(QueueName name) {
+    public @Nullable MirroringPolicy mirroring(QueueName name) {
         QueueDefinition queue = definitions.queue(name);
         if (queue == null) {
             return null;

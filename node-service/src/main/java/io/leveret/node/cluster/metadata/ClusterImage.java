@@ -33,7 +33,7 @@ public final class ClusterImage {
     /** Exchanges that are not durable, with the log index of their declaration. */
     final TreePMap<ExchangeName, Long> transientExchanges;
 
-    final TreePMap<NodeName, ClientResults> results;
+    public final TreePMap<NodeName, ClientResults> results;
     /** The number of queues on each node, derived from the placements. */
     final TreePMap<NodeName, NodeLoad> loads;
 
@@ -41,7 +41,7 @@ public final class ClusterImage {
 
     final int lastNumber;
     /** The generation that was given to a replica last. */
-    final long lastReplica;
+    public final long lastReplica;
 
     final int generation;
     final boolean isFormed;
@@ -65,7 +65,7 @@ public final class ClusterImage {
     }
 
     /** The outcomes of the latest proposals of one client. */
-    record ClientResults(UUID storeId, long boot, long floor, TreePMap<Long, Outcome> byNumber) {}
+    public record ClientResults(UUID storeId, long boot, long floor, TreePMap<Long, Outcome> byNumber) {}
 
     /** The result of a command. */
     public record Applied(ClusterImage image, Outcome outcome, ClusterDelta delta) {}

@@ -49,7 +49,7 @@ import java.util.stream.Collectors;
  * The bytes of log entries: a version, the proposal's id, a tag, the fields of the command, CRC-32C. A tag is never
  * reused, and the fields of a tag never change. A command with other fields gets a new tag.
  */
-final class CommandCodec {
+public final class CommandCodec {
     private static final int VERSION = 1;
 
     /** In place of the version: an entry with several proposals. */
@@ -70,12 +70,12 @@ final class CommandCodec {
     private CommandCodec() {}
 
     /** A command and the id of its proposal. */
-    record Proposal(OpId op, ClusterCommand command) {}
+    public record Proposal(OpId op, ClusterCommand command) {}
 
     private record Layout<C>(
             int tag, BiConsumer<RecordWriter, C> write, Function<RecordReader, ? extends ClusterCommand> read) {}
 
-    static byte[] encode(Proposal proposal) {
+    public static byte[] encode(Proposal proposal) {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
         OpId op = proposal.op();
@@ -89,7 +89,7 @@ final class CommandCodec {
     }
 
     /** One entry for proposals that {@link #encode} has written. */
-    static byte[] group(List<byte[]> proposals) {
+    public static byte[] group(List<byte[]> proposals) {
         if (proposals.size() == 1) {
             return proposals.get(0);
         }
@@ -101,7 +101,7 @@ final class CommandCodec {
     }
 
     /** The proposals of an entry that is not empty. @throws CodecException when it is not of {@link #group} */
-    static List<Proposal> ungroup(byte[] entry) {
+    public static List<Proposal> ungroup(byte[] entry) {
         if (entry[0] != GROUP) {
             return List.of(decode(entry));
         }
@@ -116,12 +116,12 @@ final class CommandCodec {
     }
 
     /** @throws CodecException when the bytes are not a log entry of this version */
-    static Proposal decode(byte[] bytes) {
+    public static Proposal decode(byte[] bytes) {
         return decode(bytes, CommandCodec::read);
     }
 
     /** @throws CodecException when the bytes are not a log entry that release 0.1.0 can have written */
-    static Proposal decodeFormatOne(byte[] bytes) {
+    public static Proposal decodeFormatOne(byte[] bytes) {
         return decode(bytes, in -> {
             int tag = in.getByte();
             if (tag > 29 || (tag > 9 && tag < 20)) {

@@ -56,7 +56,7 @@ public record FeatureFlags(ClusterImage image) {
     }
 
     /** What this process should propose now; nothing unless it is the recorded boot of its node. */
-    List<DefinitionChange> due(NodeName self, long boot, String version) {
+    public List<DefinitionChange> due(NodeName self, long boot, String version) {
         ClusterNode own = image.node(self);
         if (own == null || own.boot() != boot) {
             return List.of();

@@ -19,7 +19,7 @@ import java.util.UUID;
 import org.pcollections.TreePMap;
 
 /** The bytes of a whole image, for snapshots: magic, version, fields, CRC-32C. Equal images have equal bytes. */
-final class ImageBytes {
+public final class ImageBytes {
     /** "LVMI" */
     private static final int MAGIC = 0x4c564d49;
 
@@ -29,7 +29,7 @@ final class ImageBytes {
 
     private ImageBytes() {}
 
-    static byte[] encode(ClusterImage image) {
+    public static byte[] encode(ClusterImage image) {
         RecordWriter out = new RecordWriter();
         out.putFixedInt(MAGIC);
         out.putByte(VERSION);
@@ -64,7 +64,7 @@ final class ImageBytes {
     }
 
     /** @throws CodecException when the bytes are not an image of a known version */
-    static ClusterImage decode(byte[] bytes) {
+    public static ClusterImage decode(byte[] bytes) {
         RecordReader in = RecordReader.ofSealed(bytes);
         int version = version(in);
         if (version != VERSION && version != VERSION_WITHOUT_ADDRESSES) {
@@ -74,7 +74,7 @@ final class ImageBytes {
     }
 
     /** Whether the bytes are an intact image of format 1. */
-    static boolean isFormatOne(byte[] bytes) {
+    public static boolean isFormatOne(byte[] bytes) {
         try {
             return version(RecordReader.ofSealed(bytes)) == VERSION_OF_FORMAT_ONE;
         } catch (CodecException e) {
@@ -83,7 +83,7 @@ final class ImageBytes {
     }
 
     /** Only a conversion may read these bytes, because the log and the journal beside them must change, too. */
-    static ClusterImage decodeFormatOne(byte[] bytes) {
+    public static ClusterImage decodeFormatOne(byte[] bytes) {
         RecordReader in = RecordReader.ofSealed(bytes);
         int version = version(in);
         if (version != VERSION_OF_FORMAT_ONE) {

@@ -5,7 +5,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.Retention;
-import io.leveret.node.cluster.metadata.StoredMetadata;
+import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.cluster.metadata.Retention;
-import io.leveret.node.cluster.metadata.StoredMetadata;
+import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.journal.Journal;

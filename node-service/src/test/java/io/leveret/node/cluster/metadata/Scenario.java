@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * A metadata log that a test writes entry by entry. Nodes are named by single letters. Each keeps its data directory,
  * unless the test empties it.
  */
-final class Scenario {
+public final class Scenario {
     static final VhostName V = new VhostName("v");
 
     ClusterImage image = ClusterImage.EMPTY;
@@ -33,7 +33,7 @@ final class Scenario {
         apply(new ClusterCommand.Define(new DefinitionChange.PutVhost(new VhostDefinition(V, "", List.of()))));
     }
 
-    static NodeName n(String name) {
+    public static NodeName n(String name) {
         return new NodeName(name);
     }
 

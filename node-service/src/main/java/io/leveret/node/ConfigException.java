@@ -1,8 +1,0 @@
-package io.leveret.node;
-
-/** A setting that cannot be used. The message names the setting and says which values are right. */
-public final class ConfigException extends RuntimeException {
-    ConfigException(String reason) {
-        super(reason);
-    }
-}

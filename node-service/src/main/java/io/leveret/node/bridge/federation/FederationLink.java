@@ -1,0 +1,158 @@
+package io.leveret.node.bridge.federation;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.node.bridge.AckMode;
+import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.From;
+import io.leveret.node.bridge.Place;
+import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.Stamp;
+import io.leveret.node.bridge.To;
+import io.leveret.node.bridge.UpstreamBinding;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A bridge from an upstream to one exchange or queue of this cluster. */
+public sealed interface FederationLink extends BridgePlan {
+    VhostName vhost();
+
+    /** The name of the exchange or queue here. */
+    String name();
+
+    Upstream upstream();
+
+    @Override
+    default String connectionName() {
+        return "Federation link (upstream: " + upstream().name() + ")";
+    }
+
+    @Override
+    default AckMode ackMode() {
+        return upstream().ackMode();
+    }
+
+    @Override
+    default int reconnectSeconds() {
+        return upstream().reconnectSeconds();
+    }
+
+    @Override
+    default @Nullable UserName reader() {
+        return upstream().creator();
+    }
+
+    /** Who may set policies decides what gets these messages, as with a dead-letter exchange. */
+    @Override
+    default @Nullable UserName writer() {
+        return null;
+    }
+
+    @Override
+    default String consumerTag() {
+        return upstream().consumerTag();
+    }
+
+    private static List<BrokerAddress> here(VhostName vhost) {
+        return List.of(BrokerAddress.local(vhost));
+    }
+
+    /**
+     * An exchange here gets what it would get if it were at the upstream.
+     *
+     * @param cluster the name of this cluster
+     */
+    record OfExchange(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
+        /** The name of the exchange at the upstream. */
+        String remoteName() {
+            return upstream.exchange() == null ? name : upstream.exchange();
+        }
+
+        /** The names are those of RabbitMQ, so that a cluster that replaces one continues with its queue. */
+        private String queue() {
+            String remoteVhost = upstream.addresses().get(0).vhostName();
+            String target = !remoteVhost.equals(vhost.value())
+                    ? cluster + ":" + vhost + ":" + name
+                    : remoteName().equals(name) ? cluster : cluster + ":" + name;
+            return "federation: " + remoteName() + " -> " + target;
+        }
+
+        @Override
+        public String shown() {
+            return "the federation link of exchange '" + name + "' in vhost '" + vhost + "' with upstream '"
+                    + upstream.name() + "'";
+        }
+
+        @Override
+        public From from() {
+            Place copy = new Place.Copy(
+                    remoteName(),
+                    new ExchangeName(vhost, name),
+                    queue(),
+                    upstream.queueArguments(),
+                    upstream.isDeletingQueues());
+            return new From(upstream.addresses(), copy, Map.of(), upstream.prefetch(), From.FOREVER, false);
+        }
+
+        @Override
+        public To to() {
+            return new To(here(vhost), null, name, Map.of(), false);
+        }
+
+        @Override
+        public Stamp stamp(Route route) {
+            return new ExchangeStamp(this, route);
+        }
+
+        @Override
+        public Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
+            return new BoundFrom(cluster, new ExchangeName(vhost, name), suffix, upstream.hopsMax())
+                    .upstream(image.bindingsFrom(new ExchangeName(vhost, name)));
+        }
+    }
+
+    /** Consumers of a queue here also get messages of a queue at the upstream, while they have nothing else to do. */
+    record OfQueue(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
+            implements FederationLink {
+        /** Consumers at the upstream go first. */
+        private static final Map<String, Object> LAST = Map.of("x-priority", -1);
+
+        /** The name of the queue at the upstream. */
+        String remoteName() {
+            return upstream.queue() == null ? name : upstream.queue();
+        }
+
+        @Override
+        public String shown() {
+            return "the federation link of queue '" + name + "' in vhost '" + vhost + "' with upstream '"
+                    + upstream.name() + "'";
+        }
+
+        @Override
+        public From from() {
+            Place queue = new Place.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
+            return new From(upstream.addresses(), queue, LAST, upstream.prefetch(), From.FOREVER, true);
+        }
+
+        @Override
+        public To to() {
+            return new To(here(vhost), name, null, Map.of(), upstream.isKeepingOrigin());
+        }
+
+        @Override
+        public QueueName companion() {
+            return new QueueName(vhost, name);
+        }
+
+        @Override
+        public Stamp stamp(Route route) {
+            return new QueueStamp(this, route);
+        }
+    }
+}

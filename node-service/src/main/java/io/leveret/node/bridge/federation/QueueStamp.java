@@ -1,0 +1,45 @@
+package io.leveret.node.bridge.federation;
+
+import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.Stamp;
+import io.leveret.node.bridge.Taken;
+import io.leveret.node.broker.message.Message;
+import java.util.List;
+import java.util.Map;
+
+/** Names the upstream in a message for a queue. */
+final class QueueStamp implements Stamp {
+    private final FederationLink.OfQueue link;
+    private final Route route;
+
+    QueueStamp(FederationLink.OfQueue link, Route route) {
+        this.link = link;
+        this.route = route;
+    }
+
+    @Override
+    public Message on(Taken taken, long nowMillis) {
+        Message message = taken.message();
+        Map<String, Object> entry = Received.entry(route.from(), taken.isRedelivered());
+        entry.put("queue", link.remoteName());
+        List<?> way = Received.from(message);
+        entry.put("visit-count", 1L + way.stream().filter(this::isSame).count());
+        boolean isKept = link.upstream().isKeepingOrigin();
+        Map<String, Object> others = isKept
+                ? Map.of()
+                : Map.of("x-original-exchange", message.exchange(), "x-original-routing-key", message.routingKey());
+        byte[] header = Received.add(message, entry, others, link.upstream().isTrustingUserIds());
+        return new Message(
+                isKept ? message.exchange() : "",
+                isKept ? message.routingKey() : link.name(),
+                header,
+                message.body(),
+                message.isPersistent());
+    }
+
+    private boolean isSame(Object entry) {
+        return entry instanceof Map<?, ?> broker
+                && route.from().shown().equals(String.valueOf(broker.get("uri")))
+                && link.remoteName().equals(String.valueOf(broker.get("queue")));
+    }
+}

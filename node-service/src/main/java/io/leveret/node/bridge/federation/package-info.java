@@ -1,0 +1,8 @@
+/**
+ * Federation: policies link exchanges and queues of this cluster with others, the upstreams. Start with
+ * {@link io.leveret.node.bridge.federation.Federation}.
+ */
+@NullMarked
+package io.leveret.node.bridge.federation;
+
+import org.jspecify.annotations.NullMarked;

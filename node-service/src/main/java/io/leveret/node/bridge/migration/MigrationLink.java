@@ -1,0 +1,104 @@
+package io.leveret.node.bridge.migration;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.UserName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.bridge.AckMode;
+import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.From;
+import io.leveret.node.bridge.Place;
+import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.Stamp;
+import io.leveret.node.bridge.To;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bridge between a queue here and the queue of the same name in the other cluster.
+ *
+ * @param there addresses of the other cluster, with the vhost
+ * @param isBack whether it takes messages here and gives them to the other cluster
+ */
+public record MigrationLink(QueueDefinition queue, List<BrokerAddress> there, boolean isBack, boolean isDraining)
+        implements BridgePlan {
+    /** What the other cluster shows as the name of the connections. */
+    public static final String CONNECTION_NAME = "Leveret migration";
+
+    private static final int PREFETCH = 1_000;
+    private static final int RECONNECT_SECONDS = 2;
+    /** The clients of the side that gives go first. */
+    private static final Map<String, Object> LAST = Map.of("x-priority", -1);
+
+    public QueueName name() {
+        return queue.name();
+    }
+
+    private List<BrokerAddress> here() {
+        return List.of(BrokerAddress.local(name().vhost()));
+    }
+
+    @Override
+    public String shown() {
+        return "the migration of queue '" + name().value() + "' in vhost '" + name().vhost() + "'";
+    }
+
+    @Override
+    public String connectionName() {
+        return CONNECTION_NAME;
+    }
+
+    @Override
+    public String consumerTag() {
+        return "leveret-migration";
+    }
+
+    @Override
+    public From from() {
+        Place place = new Place.Existing(name().value(), queue.isAutoDelete());
+        return new From(isBack ? here() : there, place, LAST, PREFETCH, From.FOREVER, true);
+    }
+
+    @Override
+    public To to() {
+        return new To(isBack ? there : here(), name().value(), null, queue.arguments(), !isBack);
+    }
+
+    @Override
+    public boolean continues(BridgePlan running) {
+        return running instanceof MigrationLink link
+                && equals(new MigrationLink(link.queue, link.there, link.isBack, isDraining));
+    }
+
+    @Override
+    public AckMode ackMode() {
+        return AckMode.ON_CONFIRM;
+    }
+
+    @Override
+    public int reconnectSeconds() {
+        return RECONNECT_SECONDS;
+    }
+
+    @Override
+    public @Nullable UserName reader() {
+        return null;
+    }
+
+    @Override
+    public @Nullable UserName writer() {
+        return null;
+    }
+
+    @Override
+    public Stamp stamp(Route route) {
+        return isBack ? MigrationStamps.back(name().value()) : MigrationStamps::here;
+    }
+
+    /** The bridge runs where its messages are stored. */
+    @Override
+    public QueueName companion() {
+        return name();
+    }
+}

@@ -1,0 +1,97 @@
+package io.leveret.node.bridge.shovel;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.view.ShovelView;
+import io.leveret.node.bridge.BridgeProgress;
+import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.Place;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** What this node knows of a shovel that it runs. */
+public final class ShovelReport {
+    private static final String AMQP = "amqp091";
+
+    private final ShovelDefinition definition;
+    private final BridgeProgress.Snapshot progress;
+
+    public ShovelReport(ShovelDefinition definition, BridgeProgress.Snapshot progress) {
+        this.definition = definition;
+        this.progress = progress;
+    }
+
+    /** The record for the API. @param node this node @param nowMillis since 1970 */
+    public ShovelView view(String node, long nowMillis) {
+        boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
+        BrokerAddress from = progress.from();
+        BrokerAddress to = progress.to();
+        Place.Exchange exchange = definition.sourceExchange();
+        return new ShovelView(
+                node,
+                progress.since(),
+                definition.name(),
+                definition.vhost().value(),
+                definition.type(),
+                progress.state().name().toLowerCase(Locale.ROOT),
+                from == null ? null : from.shown(),
+                isRunning ? AMQP : null,
+                isRunning ? AMQP : null,
+                to == null ? null : to.shown(),
+                definition.sourceQueue(),
+                exchange == null ? null : exchange.name(),
+                exchange == null ? null : exchange.bindingKey(),
+                definition.to().queue(),
+                definition.to().exchange(),
+                definition.changes().routingKey(),
+                isRunning ? progress.isBlocked() ? "blocked" : "running" : null,
+                progress.reason(),
+                progress.moved(),
+                progress.lastMoved(),
+                progress.unroutable(),
+                progress.left() < 0 ? null : progress.left(),
+                progress.upToMillis() == 0 ? null : Math.max(0, nowMillis - progress.upToMillis()) / 1000,
+                place(definition, node));
+    }
+
+    private static @Nullable String place(ShovelDefinition definition, String node) {
+        return definition.file() == null ? null : definition.file() + " on " + node;
+    }
+
+    /** A static shovel that this node does not run. @param node this node */
+    public static ShovelView idle(ShovelDefinition definition, String node) {
+        return idle(definition.vhost(), definition.name(), definition.isPaused(), place(definition, node));
+    }
+
+    /** A dynamic shovel that no node runs. @param isPaused an operator has paused it */
+    public static ShovelView idle(VhostName vhost, String name, boolean isPaused) {
+        return idle(vhost, name, isPaused, null);
+    }
+
+    private static ShovelView idle(VhostName vhost, String name, boolean isPaused, @Nullable String definedIn) {
+        return new ShovelView(
+                null,
+                null,
+                name,
+                vhost.value(),
+                definedIn == null ? "dynamic" : "static",
+                isPaused ? "paused" : "starting",
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                definedIn);
+    }
+}

@@ -1,0 +1,66 @@
+package io.leveret.node.bridge.shovel;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.Planner;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** The shovels that parameters of the component {@code shovel} ask for. */
+public final class Shovels implements Planner {
+    private static final String TASK_PREFIX = "shovel ";
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final MetadataStore store;
+    private final SerialExecutor timers;
+
+    public Shovels(MetadataStore store, SerialExecutor timers) {
+        this.store = store;
+        this.timers = timers;
+    }
+
+    /** The task of a shovel in the metadata. */
+    public static String task(VhostName vhost, String name) {
+        return TASK_PREFIX + vhost + '\0' + name;
+    }
+
+    @Override
+    public Map<String, BridgePlan> plans(ClusterImage image) {
+        Map<String, BridgePlan> plans = new TreeMap<>();
+        for (VhostName vhost : image.definitions().vhosts().keySet()) {
+            for (ParameterDefinition each : image.definitions().parameters(vhost)) {
+                ShovelDefinition shovel =
+                        each.component().equals(ShovelReader.COMPONENT) ? ShovelReader.read(each) : null;
+                if (shovel != null && !shovel.isPaused()) {
+                    plans.put(task(vhost, each.name()), shovel);
+                }
+            }
+        }
+        return plans;
+    }
+
+    @Override
+    public boolean isConcerned(ClusterDelta delta) {
+        return false;
+    }
+
+    /** Deletes a shovel that was to move a limited number of messages. */
+    @Override
+    public void done(BridgePlan plan) {
+        if (plan instanceof ShovelDefinition shovel) {
+            store.submit(new DefinitionChange.DeleteParameter(shovel.vhost(), ShovelReader.COMPONENT, shovel.name()))
+                    .whenComplete((outcome, failure) -> {
+                        if (failure != null) {
+                            timers.schedule(() -> done(plan), AGAIN_NANOS);
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Shovels: bridges that users define by parameters. Start with {@link io.leveret.node.bridge.shovel.Shovels}. */
+@NullMarked
+package io.leveret.node.bridge.shovel;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.cluster.metadata.AppliedEntry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/** The part of its metadata log that a node has applied, for the comparison with other nodes. Any thread; it may read the disk. */
+public final class AppliedLog {
+    private final RatisMetadataStore store;
+
+    public AppliedLog(RatisMetadataStore store) {
+        this.store = store;
+    }
+
+    /** The entry at a point that this node has applied; null if the log does not reach back so far. */
+    public @Nullable AppliedEntry at(long index) {
+        RaftServer.Division division = store.raft().division();
+        try {
+            LogEntryProto entry =
+                    division == null || index < 0 ? null : division.getRaftLog().get(index);
+            if (entry == null) {
+                return null;
+            }
+            CRC32C checksum = new CRC32C();
+            ByteBuffer commands = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+            // The commands end with their own CRC, and the CRC over both is the same for all.
+            checksum.update(commands.limit(Math.max(commands.position(), commands.limit() - Integer.BYTES)));
+            return new AppliedEntry(generation(), entry.getTerm(), index, (int) checksum.getValue());
+        } catch (IOException | IllegalStateException e) {
+            return null; // the log is being purged or closed
+        }
+    }
+
+    /** The generation of the Raft group. */
+    public int generation() {
+        return store.formation().generation();
+    }
+
+    public AppliedEntry.Match compare(List<AppliedEntry> theirs) {
+        RaftServer.Division division = store.raft().division();
+        // Unlike the store, Ratis counts entries without commands, at which a snapshot may end.
+        TermIndex own = division == null ? null : division.getStateMachine().getLastAppliedTermIndex();
+        if (own == null) {
+            return AppliedEntry.Match.UNKNOWN;
+        }
+        AppliedEntry.Match match = AppliedEntry.Match.SAME;
+        for (AppliedEntry each : theirs) {
+            if (each.generation() != generation()) {
+                return AppliedEntry.Match.UNKNOWN;
+            }
+            boolean isAhead = each.index() > own.getIndex();
+            AppliedEntry here = isAhead ? null : at(each.index());
+            // The terms in one log never fall.
+            if (isAhead
+                    ? each.term() < own.getTerm()
+                    : each.term() > own.getTerm() || (here != null && !here.equals(each))) {
+                return AppliedEntry.Match.CONTRADICTS;
+            }
+            match = isAhead ? AppliedEntry.Match.UNKNOWN : match;
+        }
+        return match;
+    }
+}

@@ -1,0 +1,44 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import java.io.IOException;
+
+/** Compares a starting node with what the cluster has recorded of it, because a boot must never be used twice. */
+public final class BootCheck {
+    private BootCheck() {}
+
+    /** This start cannot go on, but the next one can. */
+    public static final class BootTooLowException extends IOException {
+        BootTooLowException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Raises the stored boot above the recorded one if it is too low. That counts from the next start on.
+     *
+     * @param hadLog whether the data folder belonged to this cluster before this start
+     */
+    static void whenCaughtUp(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)
+            throws IOException {
+        ClusterNode known = image.node(Renaming.read(settings.folder())
+                .map(Renaming::from)
+                .filter(image::isMember)
+                .orElse(settings.node()));
+        if (known == null || known.boot() < identity.boot()) {
+            return;
+        }
+        boolean isReturn = hadLog || known.storeId().equals(identity.storeId());
+        if (isReturn) {
+            new Comeback(settings).noteReturn();
+        }
+        identity.raisedAbove(known.boot());
+        throw new BootTooLowException(
+                isReturn
+                        ? settings.node()
+                                + " has run since this data folder was last used: the folder was away, or is an old copy"
+                        : "this node has a new data folder and its clock is behind, so its boot number was too low");
+    }
+}

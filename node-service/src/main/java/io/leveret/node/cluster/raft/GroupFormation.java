@@ -1,0 +1,402 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FileTree;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a node without data into the Raft group. A node that lost its disk must not vote as if the log had never
+ * existed:
+ *
+ * <pre>
+ * has data ---------------------------------------> recover; no other node is asked
+ * no data, and no other voter has any ------------> begin with the list of voters
+ * no data, and some voter has a log --------------> the leader removes this node from the voters; the node begins
+ *                                                   empty; the leader adds it again
+ * no data, and some voter does not answer --------> ask again
+ * no data, and the node was told to join ----------> it never begins with the list of voters
+ * has data, and a new address --------------------> the leader removes this node from the voters, and adds it again
+ * has data, and a new name -----------------------> the leader removes the former name, and adds the new one
+ * data was damaged, and no other voter has any ---> ask again; an operator must restore it
+ * </pre>
+ *
+ * <p>A node that is added is a learner first: it gets the log, and becomes a voter when it has caught up. Ratis makes one
+ * change at a time, and refuses one that was planned for other voters.
+ *
+ * <p>All nodes begin with the same list, so two groups cannot form. Steps run on the worker of the store and may take
+ * some seconds.
+ */
+final class GroupFormation {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
+    private static final String FILE = "begun";
+    private static final String WITH_VOTERS = "with voters";
+    private static final String EMPTY = "empty";
+    private static final String JOINED = "joined";
+    private static final String JOINING = "joining";
+    private static final String LOST = "lost";
+
+    private final MetadataSettings settings;
+    private final AtomicFile file;
+    private final RaftLink raft;
+    private final boolean hadLog;
+    private volatile int generation;
+    private boolean isBegun;
+    private boolean isComplete;
+    private boolean isRecorded;
+    private boolean isLeaderMissed;
+    private final Set<RaftPeerId> foreign = new HashSet<>();
+    private List<String> lastSilent = List.of();
+
+    /** @param begun see {@link #begun} */
+    GroupFormation(MetadataSettings settings, int generation, RaftLink raft, @Nullable Boolean begun) {
+        this.file = new AtomicFile(settings.folder().resolve(FILE));
+        this.settings = settings;
+        this.raft = raft;
+        this.generation = generation;
+        this.isBegun = begun != null;
+        this.hadLog = isBegun;
+        this.isComplete = Boolean.TRUE.equals(begun);
+        this.isRecorded = isComplete;
+        raft.candidacy().learner(isBegun && !isComplete);
+    }
+
+    static Path groupFolder(MetadataSettings settings, int generation) {
+        return settings.folder()
+                .resolve(RaftLink.groupId(settings.clusterName(), generation)
+                        .getUuid()
+                        .toString());
+    }
+
+    /** Whether this node has become a voter with its data; null when there is no data. */
+    static @Nullable Boolean begun(MetadataSettings settings, int generation) throws IOException {
+        if (!FileTree.isFolder(groupFolder(settings, generation))) {
+            return null;
+        }
+        return !isNoted(settings.folder(), EMPTY);
+    }
+
+    /** Notes that this node had data, so that it never takes part in forming a new cluster. */
+    static void lost(MetadataSettings settings) throws IOException {
+        new AtomicFile(settings.folder().resolve(FILE)).write(LOST.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Notes that this node joins a cluster that exists, so that it never takes part in forming a new one. */
+    static void joining(Path folder) throws IOException {
+        new AtomicFile(folder.resolve(FILE)).write(JOINING.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Notes that this node has data, and must ask for its vote. */
+    static void rejoining(Path folder) throws IOException {
+        new AtomicFile(folder.resolve(FILE)).write(EMPTY.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** See {@link #lost}. */
+    static boolean isLost(Path folder) throws IOException {
+        return isNoted(folder, LOST);
+    }
+
+    private static boolean isNoted(Path folder, String word) throws IOException {
+        Optional<byte[]> content = new AtomicFile(folder.resolve(FILE)).read();
+        return content.isPresent() && new String(content.get(), StandardCharsets.UTF_8).equals(word);
+    }
+
+    /** The generation of this node's data. It is that of the cluster after {@link #step} has returned true. */
+    int generation() {
+        return generation;
+    }
+
+    /** Whether this node had a log when its store was opened. */
+    boolean hadLog() {
+        return hadLog;
+    }
+
+    /** Returns true when this node is a voter, or becomes one without further steps. */
+    boolean step() {
+        try {
+            if (!isBegun) {
+                begin();
+            } else if (!isComplete) {
+                rejoin();
+            }
+        } catch (IOException e) {
+            LOG.info("not yet a member of the metadata group: {}", e.toString());
+        }
+        return isBegun && isComplete;
+    }
+
+    /**
+     * Returns true when another node has a newer generation. Then this node was left behind, and its data must not be
+     * used.
+     */
+    boolean isLeftBehind() {
+        for (RaftPeer other : raft.others()) {
+            try {
+                if (raft.newerGeneration(other.getId(), generation) > generation) {
+                    return true;
+                }
+            } catch (IOException e) {
+                // A node that does not answer cannot report its generation.
+                continue;
+            }
+        }
+        return false;
+    }
+
+    private void begin() throws IOException {
+        boolean isSomewhere = false;
+        boolean isUnknown = false;
+        List<String> silent = new ArrayList<>();
+        for (RaftPeer other : raft.others()) {
+            try {
+                adopt(raft.newerGeneration(other.getId(), generation));
+                isSomewhere |= hasLog(raft.ask(other.getId()));
+            } catch (IOException e) {
+                isUnknown = true;
+                silent.add(other.getId() + " (" + e.getMessage() + ")");
+            }
+        }
+        if (isSomewhere) {
+            beginEmpty();
+        } else if (!isUnknown && isLost(settings.folder())) {
+            throw new IOException(
+                    "the metadata of this node was damaged, and no other node has any. Restore the folder "
+                            + settings.folder() + " of one node from a copy");
+        } else if (!isUnknown && !isNoted(settings.folder(), JOINING)) {
+            LOG.info("no initial member has metadata: all of them form a new cluster");
+            begin(WITH_VOTERS, true);
+            isRecorded = true;
+            isComplete = true;
+        } else if (!silent.equals(lastSilent)) {
+            lastSilent = silent;
+            LOG.info("waiting for the other initial members before the cluster is formed: {}", silent);
+        }
+    }
+
+    /** A node without data takes the generation of the cluster that it finds. */
+    private void adopt(int found) throws IOException {
+        if (found > generation) {
+            LOG.info("the cluster is in generation {}", found);
+            GenerationFile.write(settings.folder(), found);
+            generation = found;
+            raft.generation(found);
+        }
+    }
+
+    private void begin(String how, boolean isMember) throws IOException {
+        file.write(how.getBytes(StandardCharsets.UTF_8));
+        raft.addGroup(isMember);
+        AtomicFile.fsyncFolder(settings.folder());
+        isBegun = true;
+    }
+
+    /** A node that is not in the group, or that has no entry, counts as new. */
+    private static boolean hasLog(@Nullable GroupInfoReply answer) {
+        return answer != null
+                && (answer.getLogInfoProto().hasLastEntry()
+                        || answer.getLogInfoProto().hasLastSnapshot()
+                        || answer.getLogInfoProto().hasCommitted());
+    }
+
+    /**
+     * The leader first removes this node from the voters. Otherwise the node would take the leader's log for its own,
+     * start an election when the leader stops replicating to it, and then be told to leave.
+     */
+    private void beginEmpty() throws IOException {
+        Voters voters = awaitedVoters();
+        if (voters == null) {
+            return;
+        }
+        if (voters.has(raft.self())) {
+            LOG.warn(
+                    "the cluster knows {}, and this node has no metadata: it takes that member's place, and gets the metadata from the others",
+                    raft.self());
+            raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+        }
+        LOG.info("this node joins as a learner, and votes when it has caught up");
+        raft.candidacy().learner(true);
+        begin(EMPTY, false);
+    }
+
+    /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
+    private void rejoin() throws IOException {
+        if (!raft.isLeader()) {
+            Voters voters = awaitedVoters();
+            // Without a leader this node may have the longest log, so that only it can be elected.
+            raft.candidacy().learner(voters != null);
+            if (voters == null) {
+                return;
+            }
+            RaftPeerId outdated = outdatedSelf(voters);
+            if (outdated != null) {
+                raft.vote(voters.leader(), voters.current(), voters.without(outdated));
+                return;
+            }
+            if (!voters.has(raft.self())) {
+                raft.vote(voters.leader(), voters.current(), withSelf(voters.current()));
+            }
+        }
+        raft.candidacy().learner(false);
+        isComplete = true;
+    }
+
+    /** This node with a former address or name. That voter goes first, or else one process could vote twice. */
+    private @Nullable RaftPeerId outdatedSelf(Voters voters) throws IOException {
+        if (voters.hasElsewhere(raft.selfPeer())) {
+            return raft.self();
+        }
+        return Renaming.read(settings.folder())
+                .map(each -> RaftPeerId.valueOf(each.from().value()))
+                .filter(voters::has)
+                .orElse(null);
+    }
+
+    private List<RaftPeer> withSelf(List<RaftPeer> current) {
+        List<RaftPeer> with = new ArrayList<>(current);
+        if (current.size() == 1) {
+            // A node that was alone may have listened on another address when it began its log.
+            raft.others().stream()
+                    .filter(known -> known.getId().equals(current.get(0).getId()))
+                    .forEach(known -> with.set(0, known));
+        }
+        with.add(raft.selfPeer());
+        return with;
+    }
+
+    /**
+     * Ends the joining when the metadata names this node. Until then the leader takes the vote of a silent node away, and
+     * the next start asks for it again.
+     */
+    void noteIfRecorded(ClusterImage image) {
+        try {
+            if (!isRecorded && image.isMember(settings.node())) {
+                file.write(JOINED.getBytes(StandardCharsets.UTF_8));
+                isRecorded = true;
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot note yet that this node has joined: {}", e.toString());
+        }
+    }
+
+    /**
+     * Asks why no Raft leader calls this node. It begins to join again if the leader has a former address of it, or has given
+     * up on its joining.
+     *
+     * @return whether the leader says that this node is no member any more
+     */
+    boolean askLeader() {
+        Voters voters = voters();
+        if (voters == null) {
+            return false;
+        }
+        if (voters.hasElsewhere(raft.selfPeer())) {
+            joinAgain("the cluster knows another address of it");
+        } else if (!voters.has(raft.self())) {
+            if (isRecorded) {
+                return true;
+            }
+            joinAgain("it was silent for too long while it joined");
+        }
+        return false;
+    }
+
+    private void joinAgain(String why) {
+        LOG.warn("this node joins again with its data, because {}", why);
+        try {
+            rejoining(settings.folder());
+            isRecorded = false;
+            isComplete = false;
+        } catch (IOException e) {
+            LOG.warn("cannot join again yet: {}", e.toString());
+        }
+    }
+
+    /** Asks the Raft leader to remove this node from the voters. Returns true when it is none any more. */
+    boolean resign() {
+        Voters voters = voters();
+        try {
+            if (voters != null && voters.has(raft.self())) {
+                raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+            }
+            return voters != null;
+        } catch (IOException e) {
+            LOG.info("still a member of the metadata group: {}", e.toString());
+            return false;
+        }
+    }
+
+    /** The Raft leader and the voters, according to the leader. */
+    private record Voters(RaftPeerId leader, List<RaftPeer> current) {
+        boolean has(RaftPeerId node) {
+            return current.stream().anyMatch(each -> each.getId().equals(node));
+        }
+
+        boolean hasElsewhere(RaftPeer node) {
+            return current.stream()
+                    .anyMatch(each -> each.getId().equals(node.getId())
+                            && !each.getAddress().equals(node.getAddress()));
+        }
+
+        List<RaftPeer> without(RaftPeerId node) {
+            return current.stream().filter(each -> !each.getId().equals(node)).toList();
+        }
+    }
+
+    private @Nullable Voters awaitedVoters() {
+        Voters voters = voters();
+        if (voters == null && !isLeaderMissed) {
+            LOG.info(
+                    "this node can join when a majority of the cluster runs without it. If that will not happen, use force_boot on a node that has the data");
+        }
+        isLeaderMissed = voters == null;
+        return voters;
+    }
+
+    /** Looks for the leader, also among nodes that have joined since this one got its list. */
+    private @Nullable Voters voters() {
+        Deque<RaftPeer> toAsk = new ArrayDeque<>(raft.others());
+        toAsk.addAll(raft.members());
+        Set<RaftPeerId> asked = new HashSet<>(Set.of(raft.self()));
+        for (RaftPeer other = toAsk.poll(); other != null; other = toAsk.poll()) {
+            raft.learn(List.of(other));
+            GroupInfoReply answer = asked.add(other.getId()) ? answerOf(other.getId()) : null;
+            if (answer != null) {
+                List<RaftPeer> current = List.copyOf(answer.getGroup().getPeers());
+                if (answer.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
+                    return new Voters(other.getId(), current);
+                }
+                toAsk.addAll(current);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable GroupInfoReply answerOf(RaftPeerId peer) {
+        try {
+            return raft.ask(peer);
+        } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains(RaftGuard.REFUSAL) && foreign.add(peer)) {
+                LOG.warn(
+                        "{} belongs to another cluster than this node, or has another secret. Reset the one that is in the wrong cluster, and let it join",
+                        peer);
+            }
+            return null;
+        }
+    }
+}

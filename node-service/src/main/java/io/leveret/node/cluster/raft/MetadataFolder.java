@@ -1,0 +1,125 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.cluster.metadata.CommandCodec;
+import io.leveret.node.cluster.metadata.ImageBytes;
+import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.runtime.FileTree;
+import io.leveret.node.runtime.UnknownFormatException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The folder of a metadata store that is closed. */
+public final class MetadataFolder {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataFolder.class);
+
+    private MetadataFolder() {}
+
+    /** The folder in the data folder of a node. */
+    public static Path in(Path data) {
+        return data.resolve("metadata");
+    }
+
+    /** Whether the node has begun a Raft log, in any cluster. */
+    public static boolean hasLog(Path folder) throws IOException {
+        return !groups(folder).isEmpty();
+    }
+
+    /** The folders of Raft groups in a folder. */
+    static List<Path> groups(Path folder) throws IOException {
+        List<Path> groups = new ArrayList<>();
+        if (FileTree.isFolder(folder)) {
+            try (Stream<Path> files = Files.list(folder)) {
+                for (Path each : files.sorted().toList()) {
+                    if (isGroup(each)) {
+                        groups.add(each);
+                    }
+                }
+            }
+        }
+        return groups;
+    }
+
+    private static boolean isGroup(Path path) throws IOException {
+        return FileTree.isFolder(path) && FileTree.isFolder(path.resolve("current"));
+    }
+
+    /**
+     * Decodes all logs and their newest snapshots. It changes nothing, and passes over damage.
+     *
+     * @throws UnknownFormatException when another release has written one
+     */
+    public static void checkVersions(Path folder) throws IOException {
+        for (Path each : FileTree.list(folder)) {
+            if (isGroup(each)) {
+                checkImage(StoredLog.snapshot(each));
+                checkLog(each);
+            } else if (each.toString().endsWith(".image")) {
+                checkImage(each);
+            }
+        }
+    }
+
+    private static void checkImage(@Nullable Path file) throws IOException {
+        try {
+            if (file != null) {
+                ImageBytes.decode(Files.readAllBytes(file));
+            }
+        } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(String.valueOf(file), e);
+        }
+    }
+
+    private static void checkLog(Path group) throws UnknownFormatException {
+        try {
+            StoredLog.forEachWithCommands(group, CommandCodec::ungroup);
+        } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown("the Raft log in " + group, e);
+        } catch (IOException e) {
+            LOG.debug("a part of the Raft log is damaged, so its version is not known: {}", e.toString());
+        }
+    }
+
+    /** Whether the node has given up its log and waits for that of its cluster. Its journal still has its messages. */
+    public static boolean awaitsLog(Path folder) throws IOException {
+        return !hasLog(folder) && (GroupFormation.isLost(folder) || FileTree.exists(Comeback.formerLog(folder)));
+    }
+
+    /** Makes the next start of a store without data wait for a cluster that exists, and never form one. */
+    public static void prepareToJoin(Path folder) throws IOException {
+        FileTree.createFolders(folder);
+        GroupFormation.joining(folder);
+    }
+
+    /**
+     * Prepares a closed store to vote under the new name. It may be repeated until the store has been opened.
+     *
+     * @param settings with the new name
+     */
+    public static void prepareNewName(MetadataSettings settings) throws IOException {
+        if (settings.voters().size() == 1) {
+            ForceBoot.voteAlone(settings, GroupFormation.groupFolder(settings, GenerationFile.read(settings.folder())));
+        } else {
+            GroupFormation.rejoining(settings.folder());
+        }
+    }
+
+    /**
+     * Refuses the log of another Raft group. The node would begin an empty log beside it, and then drop the messages of
+     * all queues, because that log names none.
+     */
+    static void checkOwner(MetadataSettings settings, int generation) throws IOException {
+        if (hasLog(settings.folder()) && !FileTree.isFolder(GroupFormation.groupFolder(settings, generation))) {
+            throw new IOException(
+                    "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
+                            + " node with the secret or cookie that it had before, or with an empty data folder");
+        }
+    }
+}

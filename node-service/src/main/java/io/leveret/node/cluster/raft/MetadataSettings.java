@@ -1,0 +1,86 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.model.NodeName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a metadata store.
+ *
+ * @param node this node, which is one of the voters
+ * @param voters the nodes that vote, the same list on every node; used only when the cluster is formed
+ * @param listenAddress the local address that the Raft server listens on
+ * @param folder the folder for the log and the snapshots; nothing else may use it
+ * @param clusterName derived from the secret, so nodes with different secrets never form a cluster
+ * @param electionMin minimum election time-out; the maximum is twice as long
+ * @param pauseAfter time without a majority after which the listeners are notified
+ * @param proposalDeadline time after which a proposal or an up-to-date read fails
+ * @param snapshotEntries number of log entries between two snapshots
+ * @param tls null: without TLS
+ */
+public record MetadataSettings(
+        NodeName node,
+        List<Voter> voters,
+        String listenAddress,
+        Path folder,
+        String clusterName,
+        Duration electionMin,
+        Duration pauseAfter,
+        Duration proposalDeadline,
+        long snapshotEntries,
+        @Nullable Tls tls) {
+    private static final Duration ELECTION_MIN = Duration.ofSeconds(1);
+    private static final Duration PROPOSAL_DEADLINE = Duration.ofSeconds(15);
+    private static final long SNAPSHOT_ENTRIES = 20_000;
+
+    /** A node with a vote and its address. The host name is resolved for each connection. */
+    public record Voter(NodeName node, String host, int port) {}
+
+    /**
+     * Both ends of a connection present a certificate of these authorities. The managers may return new keys over time.
+     */
+    public record Tls(X509ExtendedKeyManager keys, X509ExtendedTrustManager authorities) {}
+
+    public MetadataSettings {
+        if (voters.stream().filter(each -> each.node().equals(node)).count() != 1) {
+            throw new IllegalArgumentException("the initial members must name " + node + " exactly once");
+        }
+    }
+
+    /** Settings with the default time-outs. */
+    public static MetadataSettings of(
+            NodeName node,
+            List<Voter> voters,
+            String listenAddress,
+            Path folder,
+            String clusterName,
+            Duration pauseAfter) {
+        return new MetadataSettings(
+                node,
+                List.copyOf(voters),
+                listenAddress,
+                folder,
+                clusterName,
+                ELECTION_MIN,
+                pauseAfter,
+                PROPOSAL_DEADLINE,
+                SNAPSHOT_ENTRIES,
+                null);
+    }
+
+    /** Maximum election time-out. */
+    Duration electionMax() {
+        return electionMin.multipliedBy(2);
+    }
+
+    Voter self() {
+        return voters.stream()
+                .filter(each -> each.node().equals(node))
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,234 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.CommandCodec;
+import io.leveret.node.cluster.metadata.CommandCodec.Proposal;
+import io.leveret.node.cluster.metadata.ImageBytes;
+import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.OpId;
+import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FileTree;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the image and applies the log to it. Ratis calls all methods that change the image on one thread of its own, in
+ * log order. Any thread may call {@link #image}. A damaged snapshot or log entry stops the node, because its image
+ * would differ from that of the other nodes.
+ */
+final class MetadataStateMachine extends BaseStateMachine {
+    /** Hears of changes of the image, on the applying thread. */
+    interface Applier {
+        /** @return answers the proposer; it runs when the whole entry is applied */
+        Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
+
+        /** All commands of this entry are applied. */
+        void reached(LogPoint entry);
+
+        void reloaded(LogPoint at, ClusterImage image);
+
+        /** Ratis ended this node's membership in the group without a request. */
+        void closedByItself();
+    }
+
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    private final Applier applier;
+    private final FaultHandler faults;
+    private volatile ClusterImage image = ClusterImage.EMPTY;
+    private volatile boolean hasSnapshot;
+
+    MetadataStateMachine(Applier applier, FaultHandler faults) {
+        this.applier = applier;
+        this.faults = faults;
+    }
+
+    ClusterImage image() {
+        return image;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage raftStorage) throws IOException {
+        // Without this transition every later installation of a snapshot fails.
+        getLifeCycle()
+                .startAndTransition(
+                        () -> {
+                            super.initialize(server, groupId, raftStorage);
+                            removeFailedInstalls(raftStorage.getStorageDir().getTmpDir());
+                            storage.init(raftStorage);
+                            RaftFsyncs.recovered(raftStorage.getStorageDir());
+                            RaftFsyncs.guardInstalls(server.getDivision(groupId), raftStorage.getStorageDir(), faults);
+                            load(raftStorage.getStorageDir().getStateMachineDir());
+                        },
+                        IOException.class);
+    }
+
+    private static void removeFailedInstalls(File folder) throws IOException {
+        if (!FileTree.isFolder(folder.toPath())) {
+            return;
+        }
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(folder.toPath(), "snapshot-*")) {
+            for (Path each : leftovers) {
+                FileTree.delete(each);
+            }
+        }
+    }
+
+    private void load(File folder) throws IOException {
+        SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
+        if (snapshot == null) {
+            refuseUnreadableSnapshots(folder);
+            return;
+        }
+        hasSnapshot = true;
+        Path path = snapshot.getFile().getPath();
+        try {
+            image = ImageBytes.decode(Files.readAllBytes(path));
+        } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(path, e);
+            throw new IOException("the metadata snapshot " + path + " is damaged", e);
+        }
+        if (snapshot.getFile().getFileDigest() == null) {
+            // The node stopped after it wrote the snapshot and before it wrote the digest. The snapshot has a valid
+            // checksum of its own, so the digest can be written again.
+            remember(path, snapshot.getTermIndex());
+        }
+        setLastAppliedTermIndex(snapshot.getTermIndex());
+        applier.reloaded(point(snapshot.getTermIndex()), image);
+    }
+
+    /**
+     * Ratis ignores a snapshot that it cannot read, and would start from a log that no longer reaches back far enough.
+     */
+    private static void refuseUnreadableSnapshots(File folder) throws IOException {
+        String[] files = folder.list((parent, name) ->
+                SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
+        if (files == null || files.length > 0) {
+            throw new IOException("the metadata snapshots in " + folder + " cannot be read");
+        }
+    }
+
+    @Override
+    public void pause() {
+        // Ratis calls this once per chunk of a snapshot that is being installed.
+        if (getLifeCycleState() == LifeCycle.State.RUNNING) {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        File folder = storage.getSnapshotFile(0, 0).getParentFile();
+        load(folder);
+        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        }
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return storage;
+    }
+
+    @Override
+    public long takeSnapshot() throws IOException {
+        TermIndex applied = getLastAppliedTermIndex();
+        if (applied == null || applied.getIndex() < 0) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        Path path =
+                storage.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
+        new AtomicFile(path).write(ImageBytes.encode(image));
+        remember(path, applied);
+        return applied.getIndex();
+    }
+
+    private void remember(Path path, TermIndex at) {
+        MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(path.toFile());
+        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(path, digest), at));
+        hasSnapshot = true;
+    }
+
+    /** Ratis asks with each entry, and would list the folder each time until there is a snapshot. */
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return hasSnapshot ? super.getLatestSnapshot() : null;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext context) {
+        TermIndex at = TermIndex.valueOf(context.getLogEntry());
+        ByteString data = context.getLogEntry().getStateMachineLogEntry().getLogData();
+        if (data.isEmpty()) {
+            // A caller waits for the entry before this one: see RaftLink.nudge.
+            updateLastAppliedTermIndex(at);
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+        List<Proposal> proposals;
+        try {
+            proposals = CommandCodec.ungroup(data.toByteArray());
+        } catch (CodecException e) {
+            faults.fatal("metadata log entry " + at + " cannot be read", e);
+            throw e;
+        }
+        List<Runnable> answers = new ArrayList<>();
+        for (Proposal each : proposals) {
+            // Each command needs an index of its own, because that names the queue or replica which it makes.
+            ClusterImage.Applied applied =
+                    image.apply(Math.max(at.getIndex(), image.index() + 1), each.op(), each.command());
+            image = applied.image();
+            answers.add(applier.applied(each.op(), applied.outcome(), applied.delta(), applied.image()));
+        }
+        updateLastAppliedTermIndex(at);
+        applier.reached(point(at));
+        answers.forEach(Runnable::run);
+        return CompletableFuture.completedFuture(
+                Message.valueOf(ByteString.copyFrom(point(at).bytes())));
+    }
+
+    private LogPoint point(TermIndex at) {
+        return new LogPoint(image.generation(), at.getTerm(), at.getIndex());
+    }
+
+    /** A barrier. When Ratis calls this, the node has applied everything that was agreed before the question. */
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
+        applier.closedByItself();
+    }
+}

@@ -1,0 +1,65 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.runtime.Interruption;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.client.impl.RaftClientRpcWithProxy;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.util.PeerProxyMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a member return under another address. Ratis 3.2.2 keeps the first address that it has heard for a name, for as long
+ * as the process runs. Any thread.
+ */
+final class RaftAddresses {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftAddresses.class);
+
+    private volatile List<PeerProxyMap<?>> tables = List.of();
+
+    /** Takes the connections of this node. Before they are used. */
+    void of(RaftServer server, RaftClientRpc calls) {
+        tables = List.of(
+                ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies(),
+                ((RaftClientRpcWithProxy<?>) calls).getProxies());
+    }
+
+    /** From now on these nodes are called at these addresses. */
+    void update(Collection<RaftPeer> peers) {
+        tables.forEach(table -> peers.forEach(peer -> update(table, peer)));
+    }
+
+    private static void update(PeerProxyMap<?> table, RaftPeer peer) {
+        Map<?, ?> byName = (Map<?, ?>) RatisInternals.value(table, "peers");
+        Object former;
+        synchronized (RatisInternals.value(table, "resetLock")) {
+            former = byName.get(peer.getId());
+            if (former == null
+                    || ((RaftPeer) RatisInternals.call(former, "getPeer"))
+                            .getAddress()
+                            .equals(peer.getAddress())) {
+                return;
+            }
+            byName.remove(peer.getId());
+            table.addRaftPeers(List.of(peer));
+        }
+        ((Optional<?>) RatisInternals.call(former, "setNullProxyAndClose"))
+                .ifPresent(connection -> Interruption.withoutWaiting(() -> close((Closeable) connection)));
+    }
+
+    private static void close(Closeable connection) {
+        try {
+            connection.close();
+        } catch (IOException e) {
+            LOG.debug("the connection to a former address did not close", e);
+        }
+    }
+}

@@ -1,0 +1,491 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.cluster.raft.MetadataSettings.Voter;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.WorkerPool;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.GroupInfoRequest;
+import org.apache.ratis.protocol.GroupListReply;
+import org.apache.ratis.protocol.GroupListRequest;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.rpc.SupportedRpcType;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Raft server of this node, and the requests to it and to the servers of other nodes. It does not retry. It does
+ * not use RaftClient, because ordered calls of a RaftClient fail all together, and its other calls block one thread
+ * each.
+ */
+final class RaftLink implements RaftCalls, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLink.class);
+    private static final int CALLS_MAX = 4;
+    private static final long CALL_SECONDS_MAX = 10;
+    /** Maximum number of forced starts that can have happened while another node was away. */
+    private static final int GENERATIONS_AHEAD_MAX = 256;
+
+    private static final long SNAPSHOT_MILLIS_MAX = 30_000;
+
+    private static final long STEP_DOWN_MILLIS_MAX = 1_000;
+    private static final long STEP_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private static final byte[] NOTHING = {};
+
+    private final String clusterName;
+    /**
+     * The generation changes only while this node has no data. Then the node takes the generation of the cluster that
+     * it finds.
+     */
+    private volatile RaftGroupId groupId;
+
+    private final RaftPeerId self;
+    private final RaftServer server;
+    private final RaftClientRpc rpc;
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong calls = new AtomicLong();
+    private final List<RaftPeer> voters;
+    private final Candidacy candidacy = new Candidacy();
+    private final RaftAddresses addresses = new RaftAddresses();
+    private long lastStepDown;
+    private int stepDowns;
+    /** Threads for calls that block until they are answered. */
+    private final WorkerPool waiting = new WorkerPool("metadata-calls", CALLS_MAX, CALLS_MAX);
+
+    /**
+     * @param isMember null when there is no data yet; else whether the data was begun with the list of voters
+     * @param answering see {@link RaftGuard}
+     */
+    RaftLink(
+            MetadataSettings settings,
+            int generation,
+            StateMachine.Registry machines,
+            @Nullable Boolean isMember,
+            Runnable answering)
+            throws IOException {
+        RaftProperties properties = RaftTuning.of(settings);
+        RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
+        clusterName = settings.clusterName();
+        groupId = groupId(clusterName, generation);
+        self = RaftPeerId.valueOf(settings.node().value());
+        voters = settings.voters().stream().map(RaftLink::peer).toList();
+        Parameters parameters = parameters(settings, answering);
+        RaftServer.Builder builder = RaftServer.newBuilder()
+                .setServerId(self)
+                .setProperties(properties)
+                .setParameters(parameters)
+                .setStateMachineRegistry(machines);
+        if (isMember != null) {
+            // The stored configuration replaces this one as soon as the group has agreed on one.
+            builder.setGroup(group(isMember)).setOption(RaftStorage.StartupOption.RECOVER);
+        }
+        server = builder.build();
+        rpc = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
+        rpc.addRaftPeers(voters);
+        addresses.of(server, rpc);
+    }
+
+    private Parameters parameters(MetadataSettings settings, Runnable answering) {
+        Parameters parameters = new Parameters();
+        RaftGuard guard = new RaftGuard(
+                groupId(settings.clusterName(), 0),
+                () -> {
+                    candidacy.review();
+                    answering.run();
+                },
+                () -> RaftFsyncs.renamed(server, groupId),
+                this::changing);
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
+        MetadataSettings.Tls tls = settings.tls();
+        if (tls != null) {
+            GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.authorities(), true));
+        }
+        return parameters;
+    }
+
+    /** The Raft leader calls a node that joins before the log has its address. */
+    private void changing(SetConfigurationRequestProto change) {
+        if (change.getRpcRequest().getRaftGroupId().getId().equals(groupId.toByteString())) {
+            addresses.update(ProtoUtils.toRaftPeers(change.getPeersList()));
+        }
+    }
+
+    static RaftGroupId groupId(String clusterName, int generation) {
+        String name = "leveret metadata " + clusterName + " " + generation;
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    static RaftPeer peer(Voter voter) {
+        return RaftPeer.newBuilder()
+                .setId(voter.node().value())
+                .setAddress(voter.host() + ":" + voter.port())
+                .build();
+    }
+
+    void start() throws IOException {
+        server.start();
+        candidacy.begin(division());
+    }
+
+    private RaftGroup group(boolean isMember) {
+        return isMember ? RaftGroup.valueOf(groupId, voters) : RaftGroup.valueOf(groupId);
+    }
+
+    RaftPeerId self() {
+        return self;
+    }
+
+    List<RaftPeer> voters() {
+        return voters;
+    }
+
+    RaftServer.@Nullable Division division() {
+        try {
+            return server.getDivision(groupId);
+        } catch (IOException e) {
+            // The node has no group yet, or was removed from it.
+            return null;
+        }
+    }
+
+    @Override
+    public boolean isLeader() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().isLeader();
+    }
+
+    /** Whether this node leads, and has applied all entries of earlier leaders. */
+    boolean isReadyLeader() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().isLeaderReady();
+    }
+
+    @Override
+    public @Nullable RaftPeerId leader() {
+        RaftServer.Division division = division();
+        if (division == null || division.getInfo().isCandidate()) {
+            return null;
+        }
+        DivisionInfo information = division.getInfo();
+        return information.isLeader() ? self : information.getLeaderId();
+    }
+
+    /** See {@link FollowerAppends}, {@link LeaderAppends} and {@link RaftAddresses}. */
+    void mendAppends(long nowNanos) {
+        RaftServer.Division division = division();
+        if (division == null) {
+            return;
+        }
+        FollowerAppends.mend(division);
+        LeaderAppends.repeatVoters(division);
+        if (leader() != null) {
+            addresses.update(division.getRaftConf().getCurrentPeers());
+        }
+        if (LeaderAppends.hasLearner(division)) {
+            nudge();
+        }
+        if (LeaderAppends.haveEnded(division) && stepDown(nowNanos)) {
+            LOG.warn(
+                    "this node no longer sends the metadata log to all others, so another one becomes the Raft leader");
+        }
+    }
+
+    /** The voters as far as this node knows. */
+    Collection<RaftPeer> members() {
+        RaftServer.Division division = division();
+        return division == null ? List.of() : division.getGroup().getPeers();
+    }
+
+    @Override
+    public CompletableFuture<RaftClientReply> write(byte[] command, RaftPeerId leader) {
+        RaftClientRequest request = request(leader, RaftClientRequest.writeRequestType())
+                .setMessage(Message.valueOf(ByteString.copyFrom(command)))
+                .build();
+        if (leader.equals(self)) {
+            return local(request);
+        }
+        rpc.addRaftPeers(members());
+        return rpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
+            if (failure != null) {
+                closeCalls(leader, failure);
+            }
+        });
+    }
+
+    /** Whether the node has answered this Raft leader within this time. False on other nodes. */
+    boolean isAnsweredBy(RaftPeerId peer, Duration within) {
+        RaftServer.Division division = division();
+        return division != null
+                && division.getInfo().isLeader()
+                && division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                        .anyMatch(each -> each.getLastRpcElapsedTimeMs() < within.toMillis()
+                                && peer.equals(RaftPeerId.valueOf(each.getId().getId())));
+    }
+
+    /** Replaces the connections to a node. What is under way on them fails, and is sent again on the new ones. */
+    void reconnect(RaftPeerId peer) {
+        IOException reason = new IOException("a new connection to " + peer + " takes its place");
+        Interruption.withoutWaiting(() -> server.getServerRpc().handleException(peer, reason, true));
+        closeCalls(peer, reason);
+    }
+
+    /**
+     * Closes the connection for calls to a node, so that the next call opens a new one. Ratis would wait for some
+     * seconds for calls without an answer.
+     */
+    private void closeCalls(RaftPeerId peer, Throwable reason) {
+        Interruption.withoutWaiting(() -> rpc.handleException(peer, reason, true));
+    }
+
+    /** Completes when this node has applied everything that was agreed before the call. */
+    CompletableFuture<RaftClientReply> barrier() {
+        // The only voter would answer at once, while it still applies the log that it has found at its start.
+        if (isLeader() && !isReadyLeader()) {
+            return CompletableFuture.failedFuture(new IOException("the Raft leader has not applied its log yet"));
+        }
+        return local(request(self, RaftClientRequest.readRequestType())
+                .setMessage(Message.EMPTY)
+                .build());
+    }
+
+    /**
+     * Appends an empty entry, so that the leader contacts its followers at once. A follower may hear of a commit before
+     * it has written the entry. Without the empty entry it would hear of the commit again only with the next heartbeat.
+     * A barrier would wait for that heartbeat, too.
+     */
+    void nudge() {
+        RaftPeerId leader = leader();
+        if (leader != null) {
+            write(NOTHING, leader);
+        }
+    }
+
+    private RaftClientRequest.Builder request(RaftPeerId to, RaftClientRequest.Type type) {
+        return RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(to)
+                .setGroupId(groupId)
+                .setCallId(calls.incrementAndGet())
+                .setType(type);
+    }
+
+    private CompletableFuture<RaftClientReply> local(RaftClientRequest request) {
+        try {
+            return server.submitClientRequestAsync(request);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Adds this node to the group, with an empty log. */
+    void addGroup(boolean isMember) throws IOException {
+        server.groupManagement(GroupManagementRequest.newAdd(client, self, calls.incrementAndGet(), group(isMember)));
+        candidacy.begin(division());
+    }
+
+    void generation(int generation) {
+        groupId = groupId(clusterName, generation);
+    }
+
+    /**
+     * The state of the group according to another node; null when that node is not in the group.
+     *
+     * @throws IOException when the node does not answer within some seconds
+     */
+    @Nullable
+    GroupInfoReply ask(RaftPeerId peer) throws IOException {
+        if (!groups(peer).contains(groupId)) {
+            return null;
+        }
+        RaftClientReply reply = call(new GroupInfoRequest(client, peer, groupId, calls.incrementAndGet()));
+        if (reply instanceof GroupInfoReply answer && reply.getException() == null) {
+            return answer;
+        }
+        throw new IOException("no answer about the group", reply.getException());
+    }
+
+    private List<RaftGroupId> groups(RaftPeerId peer) throws IOException {
+        // The first generation is the password: see RaftGuard.
+        RaftClientReply reply =
+                call(new GroupListRequest(client, peer, groupId(clusterName, 0), calls.incrementAndGet()));
+        return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
+    }
+
+    /** The generation of another node's group if it is above the given one, else the given one. */
+    int newerGeneration(RaftPeerId peer, int generation) throws IOException {
+        List<RaftGroupId> groups = groups(peer);
+        for (int next = generation + 1; !groups.isEmpty() && next <= generation + GENERATIONS_AHEAD_MAX; next++) {
+            if (groups.contains(groupId(clusterName, next))) {
+                return next;
+            }
+        }
+        return generation;
+    }
+
+    /** Changes the list of voters. Waits for some seconds at most. */
+    void vote(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) throws IOException {
+        RaftClientReply reply = call(change(leader, current, next));
+        if (!reply.isSuccess()) {
+            throw new IOException("the voters were not changed", reply.getException());
+        }
+    }
+
+    /** Removes one of the voters. Only for the Raft leader. */
+    CompletableFuture<Boolean> strikeOut(RaftPeerId voter) {
+        List<RaftPeer> current = List.copyOf(members());
+        List<RaftPeer> next =
+                current.stream().filter(each -> !each.getId().equals(voter)).toList();
+        if (next.size() == current.size()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        try {
+            return server.setConfigurationAsync(change(self, current, next))
+                    .handle((reply, failure) -> failure == null && reply.isSuccess());
+        } catch (IOException e) {
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    private SetConfigurationRequest change(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) {
+        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
+                .setServersInCurrentConf(current)
+                .setServersInNewConf(next)
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .build();
+        return new SetConfigurationRequest(client, leader, groupId, calls.incrementAndGet(), arguments);
+    }
+
+    /**
+     * Waits with a time-out. Some of these calls have none of their own, and a frozen peer must not block this node.
+     */
+    private RaftClientReply call(RaftClientRequest request) throws IOException {
+        try {
+            return CompletableFuture.supplyAsync(() -> send(request), waiting).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            closeCalls(request.getServerId(), e);
+            throw new IOException("no answer from " + request.getServerId() + ": " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            InterruptedIOException interrupted = new InterruptedIOException("interrupted");
+            interrupted.initCause(e);
+            throw interrupted;
+        }
+    }
+
+    private RaftClientReply send(RaftClientRequest request) {
+        try {
+            return rpc.sendRequest(request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Makes calls to these nodes possible. */
+    void learn(Collection<RaftPeer> peers) {
+        rpc.addRaftPeers(peers);
+    }
+
+    RaftPeer selfPeer() {
+        return voters.stream()
+                .filter(each -> each.getId().equals(self))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<RaftPeer> others() {
+        List<RaftPeer> others = new ArrayList<>(voters);
+        others.removeIf(each -> each.getId().equals(self));
+        return others;
+    }
+
+    /**
+     * Gives up the leadership to another voter. The voter may be down, or may lack entries. Then this node still leads
+     * after a second, and the next attempt asks another voter. Does nothing if this node does not lead, or has just tried.
+     *
+     * @return whether it tries
+     */
+    boolean stepDown(long nowNanos) {
+        List<RaftPeerId> others = members().stream()
+                .map(RaftPeer::getId)
+                .filter(each -> !each.equals(self))
+                .toList();
+        int next = stepDowns % (others.size() + 1);
+        // Without a successor this node becomes a follower, and may be elected again.
+        return handOver(next < others.size() ? others.get(next) : null, nowNanos);
+    }
+
+    /** As {@link #stepDown}, to this voter. */
+    boolean handOver(@Nullable RaftPeerId successor, long nowNanos) {
+        if (!isLeader() || (stepDowns > 0 && nowNanos - lastStepDown < STEP_DOWN_NANOS)) {
+            return false;
+        }
+        lastStepDown = nowNanos;
+        stepDowns++;
+        try {
+            server.transferLeadershipAsync(new TransferLeadershipRequest(
+                    client, self, groupId, calls.incrementAndGet(), successor, STEP_DOWN_MILLIS_MAX));
+        } catch (IOException e) {
+            LOG.warn("cannot give up the Raft leadership yet", e);
+        }
+        return true;
+    }
+
+    Candidacy candidacy() {
+        return candidacy;
+    }
+
+    /** Writes a snapshot at once. */
+    CompletableFuture<RaftClientReply> takeSnapshot() {
+        return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                client, self, groupId, calls.incrementAndGet(), SNAPSHOT_MILLIS_MAX));
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            waiting.close();
+            rpc.close();
+        } finally {
+            server.close();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** What Ratis does not do by itself: it repairs its appends, counts commands for the next snapshot, and keeps the leadership away from witnesses. One thread. */
+final class RaftUpkeep {
+    private static final long APART_NANOS = Duration.ofMillis(100).toNanos();
+
+    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(1);
+
+    private final RaftLink raft;
+    private final long snapshotCommands;
+    private long lastStep;
+    private long snapshotIndex = -1;
+
+    /** @param snapshotCommands Ratis counts entries, and one entry may have hundreds of commands */
+    RaftUpkeep(RaftLink raft, long snapshotCommands, long now) {
+        this.raft = raft;
+        this.snapshotCommands = snapshotCommands;
+        this.lastStep = now;
+    }
+
+    void step(ClusterImage image, long now) {
+        if (now - lastStep < APART_NANOS) {
+            return;
+        }
+        lastStep = now;
+        raft.mendAppends(now);
+        successorOfWitness(image).ifPresent(successor -> raft.handOver(successor, now));
+        if (snapshotIndex < 0) {
+            snapshotIndex = image.index();
+        } else if (image.index() - snapshotIndex >= snapshotCommands) {
+            snapshotIndex = image.index();
+            raft.takeSnapshot();
+        }
+    }
+
+    /**
+     * A witness is small, and its end should cause no election. It keeps the leadership while a live node is silent, because a
+     * handover would delay the failover of that node's queues.
+     */
+    private Optional<RaftPeerId> successorOfWitness(ClusterImage image) {
+        ClusterNode own = image.node(new NodeName(raft.self().toString()));
+        if (own == null || !own.isWitness() || !raft.isReadyLeader()) {
+            return Optional.empty();
+        }
+        List<RaftPeerId> able = image.nodes().values().stream()
+                .filter(ClusterNode::canHoldQueues)
+                .map(each -> RaftPeerId.valueOf(each.name().value()))
+                .toList();
+        return able.stream().allMatch(each -> raft.isAnsweredBy(each, ANSWERED_WITHIN))
+                ? able.stream().findFirst()
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,511 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.AuthoredChange;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsDelta;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DefinitionsListener;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.LogPoint;
+import io.leveret.node.cluster.metadata.MajorityListener;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.metadata.OpId;
+import io.leveret.node.cluster.metadata.ReplicaChoice;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.FileTree;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Worker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metadata store on Ratis. One worker thread proposes, reads and watches. The image changes on the applying thread
+ * of Ratis. Listeners run and stages complete on that thread, so they must not block.
+ *
+ * <pre>
+ * new --start()--> forming --(there is a leader, and this node has caught up)--> serving --close()--> closed
+ * </pre>
+ *
+ * <p>{@link #start} completes at "serving". If Ratis ends this node's membership in the group by itself, the node
+ * stops, because it would continue with old metadata.
+ */
+public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
+    private static final long BUSY_NANOS = Duration.ofMillis(100).toNanos();
+
+    private static final long CALM_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long FORMING_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final MetadataSettings settings;
+    private final NodeIdentity identity;
+    private final ChangeProposals placing;
+    private final NodeClock clock;
+    private final FaultHandler faults;
+    /** Written by the applying thread. */
+    private volatile ClusterImage image = ClusterImage.EMPTY;
+
+    private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
+    private final KnownCommits commits = new KnownCommits(this::wake);
+    private final RaftLink raft;
+    private final GroupFormation formation;
+    private final RaftProposer proposer;
+    private final BarrierReads reads;
+    private final MajorityWatch majority;
+    private volatile @Nullable Worker worker;
+    private @Nullable CompletableFuture<@Nullable Void> catchingUp;
+    private final RaftUpkeep upkeep;
+    private final VoterRemoval removal;
+    private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
+    private final Queue<NodeName> ended = new ConcurrentLinkedQueue<>();
+    private final EarlyElection election = new EarlyElection();
+    private volatile Supplier<? extends CompletionStage<?>> knownEverywhere =
+            () -> CompletableFuture.completedFuture(Outcome.UPDATED);
+    private volatile Consumer<AuthoredChange> ownChanges = change -> {};
+    private volatile boolean isClosing;
+    private volatile boolean isSuspended;
+
+    /**
+     * Opens the data and binds the address. Sends nothing before {@link #start}.
+     *
+     * @throws IOException when the address is in use, or the data is damaged and no other node has it; then the node
+     *     must not start
+     */
+    public RatisMetadataStore(
+            MetadataSettings settings,
+            NodeIdentity identity,
+            ReplicaChoice choice,
+            NodeClock clock,
+            FaultHandler faults)
+            throws IOException {
+        this.settings = settings;
+        this.identity = identity;
+        this.placing = new ChangeProposals(this, choice, this::propose);
+        this.clock = clock;
+
+        this.faults = faults;
+        this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
+        FileTree.createFolders(settings.folder());
+
+        ForceBoot.finish(settings);
+        int generation = GenerationFile.read(settings.folder());
+        MetadataFolder.checkOwner(settings, generation);
+        DamagedMetadata.setAside(settings, generation, identity.boot());
+        Boolean begun = GroupFormation.begun(settings, generation);
+        this.raft = new RaftLink(
+                settings,
+                generation,
+                group -> new MetadataStateMachine(new Applying(), faults),
+                begun,
+                commits::written);
+        this.upkeep = new RaftUpkeep(raft, settings.snapshotEntries(), clock.nanoTime());
+        this.formation = new GroupFormation(settings, generation, raft, begun);
+        this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
+        this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
+        this.majority = new MajorityWatch(settings.pauseAfter(), clock.nanoTime());
+    }
+
+    /**
+     * Joins the group. The stage completes when this node has caught up with a majority. This can take until enough
+     * other nodes have started.
+     */
+    public CompletionStage<@Nullable Void> start() throws IOException {
+        raft.start();
+        worker = Worker.start("metadata", this::step, faults);
+        return started;
+    }
+
+    /**
+     * A node can be reached again, so Raft gets new connections to it. After a partition TCP uses an old connection only
+     * after a pause, which is up to as long as the partition was. Any thread.
+     */
+    public void reachableAgain(NodeName node) {
+        reachable.add(node);
+        wake();
+    }
+
+    /** The process of a node has ended. If it was the Raft leader, the others elect another one at once. Any thread. */
+    public void processEnded(NodeName node) {
+        ended.add(node);
+        wake();
+    }
+
+    private void wake() {
+        Worker running = worker;
+        if (running != null) {
+            running.ring();
+        }
+    }
+
+    private long step() {
+        for (NodeName each = reachable.poll(); each != null; each = reachable.poll()) {
+            raft.reconnect(RaftPeerId.valueOf(each.value()));
+        }
+        if (!formation.step()) {
+            return FORMING_NANOS;
+        }
+        long now = clock.nanoTime();
+        formation.noteIfRecorded(image);
+        upkeep.step(image, now);
+        removal.step(raft, formation, image, hasMajority(), now);
+        for (NodeName each = ended.poll(); each != null; each = ended.poll()) {
+            election.ended(each, now);
+        }
+        if (election.isPending() && election.isDue(now, settings.node(), raftLeader(), voters())) {
+            raft.candidacy().standNow();
+        }
+        watchMajority(now);
+        boolean isCalm = majority.hasMajority() && raft.leader() != null && !election.isPending();
+        long wait = sooner(isCalm ? CALM_NANOS : BUSY_NANOS, proposer.step(now));
+        wait = sooner(wait, commits.step(raft.division(), formation.generation(), reads, now));
+        return sooner(wait, reads.step(now));
+    }
+
+    /** The way out of the Raft group. */
+    public VoterRemoval removal() {
+        return removal;
+    }
+
+    @Override
+    public CompletionStage<?> voteEnded(NodeName node) {
+        return removal.voteEnded(node);
+    }
+
+    private static long sooner(long nanos, @Nullable Long other) {
+        return other == null ? nanos : Math.min(nanos, other);
+    }
+
+    /**
+     * Suspends this node, for example because its disk hangs: it gives up the Raft leadership, and counts as without a
+     * majority. Any thread.
+     *
+     * @param isSuspendedNow false: the node catches up with the majority, and belongs to it again
+     */
+    public void suspend(boolean isSuspendedNow) {
+        isSuspended = isSuspendedNow;
+        wake();
+    }
+
+    /** Whether the other voters are a majority without this node. */
+    public boolean isDispensable() {
+        int voters = raft.members().size();
+        return voters - 1 > voters / 2;
+    }
+
+    private void staySuspended(long now) {
+        if (majority.isLeft()) {
+            majorityListeners.forEach(MajorityListener::majorityLost);
+        }
+        // A read that was begun before proves nothing about the time after.
+        catchingUp = null;
+        raft.stepDown(now);
+    }
+
+    private void watchMajority(long now) {
+        if (isSuspended) {
+            staySuspended(now);
+            return;
+        }
+        boolean seesLeader = raft.leader() != null;
+        if (majority.isLostBy(now, seesLeader)) {
+            majorityListeners.forEach(MajorityListener::majorityLost);
+        }
+        CompletableFuture<@Nullable Void> read = catchingUp;
+        if (read != null && read.isDone()) {
+            catchingUp = null;
+            if (!read.isCompletedExceptionally()) {
+                majorityFound(now);
+            }
+        } else if (read == null && seesLeader && !majority.hasMajority()) {
+            catchingUp = reads.ask(now);
+        }
+    }
+
+    private void majorityFound(long now) {
+        boolean isFound = majority.isFoundBy(now);
+        if (started.isDone()) {
+            if (isFound) {
+                majorityListeners.forEach(MajorityListener::majorityBack);
+            }
+            return;
+        }
+        try {
+            BootCheck.whenCaughtUp(settings, identity, image, formation.hadLog());
+            raiseGeneration();
+        } catch (IOException e) {
+            started.completeExceptionally(e);
+        }
+    }
+
+    /**
+     * Raises the generation after a forced start, before anything else. Otherwise ids could be reused that the lost
+     * metadata had given out.
+     */
+    private void raiseGeneration() {
+        int generation = formation.generation();
+        if (cluster().generation() >= generation) {
+            started.complete(null);
+            return;
+        }
+        propose(new ClusterCommand.RaiseGeneration(generation)).whenComplete((outcome, failure) -> {
+            if (cluster().generation() >= generation) {
+                started.complete(null);
+            } else if (!isClosing) {
+                raiseGeneration();
+            }
+        });
+    }
+
+    /**
+     * The callbacks of the state machine, on the applying thread. Listeners run before answers, so a caller with an
+     * answer sees its effect.
+     */
+    private final class Applying implements MetadataStateMachine.Applier {
+        @Override
+        public Runnable applied(OpId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
+            DefinitionsImage before = image.definitions();
+            ClusterNode own = image.node(settings.node());
+            if (own != null && own.boot() == identity.boot() && !next.isMember(own.name())) {
+                removal.forgottenItself();
+            }
+            boolean hasChanged =
+                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
+            image = next;
+            if (hasChanged) {
+                listeners.forEach(each -> each.changed(delta, next));
+            }
+            String author = before.equals(next.definitions()) ? null : proposer.author(op);
+            if (author != null) {
+                ownChanges.accept(new AuthoredChange(author, delta.definitions(), before, next.definitions()));
+            }
+
+            delta.nodes().stream().filter(each -> next.node(each) == null).forEach(removal::forgotten);
+            return () -> proposer.applied(op, outcome);
+        }
+
+        @Override
+        public void reached(LogPoint entry) {
+            commits.applied(entry);
+        }
+
+        @Override
+        public void reloaded(LogPoint at, ClusterImage next) {
+            image = next;
+            listeners.forEach(each -> each.changed(ClusterDelta.RELOAD, next));
+            commits.applied(at);
+            // The first image is loaded while this store is constructed.
+            if (worker != null) {
+                proposer.reloaded(next);
+            }
+        }
+
+        @Override
+        public void closedByItself() {
+            if (!isClosing) {
+                removal.excluded(
+                        "Ratis ended this node's membership in the metadata group. If the cluster has forgotten this"
+                                + " node, start it again and use join_cluster or reset, which keep its messages");
+            }
+        }
+    }
+
+    @Override
+    public ClusterImage cluster() {
+        return image;
+    }
+
+    @Override
+    public DefinitionsImage image() {
+        return image.definitions();
+    }
+
+    /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #answerWhen}. */
+    private void catchUp(ClusterCommand command, LogPoint point) {
+        if (command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare) {
+            reach(point);
+        } else {
+            clusterUpToDate();
+        }
+    }
+
+    /** The last entry that this node has applied. Any thread. */
+    public LogPoint applied() {
+        return commits.applied();
+    }
+
+    /** Completes when this node has applied an entry that another node has applied; fails without a majority. Any thread. */
+    public CompletionStage<?> reach(LogPoint point) {
+        return commits.reach(point, clock.nanoTime());
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(ClusterCommand command) {
+        CompletionStage<Outcome> answer = propose(command, BY_ITSELF);
+        if (command.holdsUpConfirms()) {
+            answer.thenCompose(outcome -> knownEverywhere.get().thenApply(done -> outcome));
+        }
+        return answer;
+    }
+
+    private CompletionStage<Outcome> propose(ClusterCommand command, String author) {
+        CompletableFuture<Outcome> answer = proposer.propose(command, author, clock.nanoTime());
+        wake();
+        return answer;
+    }
+
+    /**
+     * Delays the answers to changes of definitions until the other nodes know them. Called once. It is no argument of
+     * the constructor, because it asks this store, too.
+     *
+     * @param everywhere completes when the other nodes have applied everything that was agreed before the call; never
+     *     fails
+     */
+    public void answerWhen(Supplier<? extends CompletionStage<?>> everywhere) {
+        knownEverywhere = everywhere;
+    }
+
+    /**
+     * Reports the changes that this node has proposed. A change is reported by one node of the cluster at most: by none
+     * if that node ends before it has applied the change, or catches up by a whole image. Called once.
+     *
+     * @param listener called in order, on the applying thread, which must not be blocked
+     */
+    public void reportOwnChanges(Consumer<AuthoredChange> listener) {
+        ownChanges = listener;
+    }
+
+    /**
+     * A client that gets the answer to a change of definitions finds the change on all nodes. Internal commands do not
+     * need this.
+     */
+    @Override
+    public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
+        return placing.submit(change, author)
+                .thenCompose(outcome -> outcome.isRefused()
+                        ? CompletableFuture.completedFuture(outcome)
+                        : knownEverywhere.get().thenApply(done -> outcome));
+    }
+
+    @Override
+    public CompletionStage<ClusterImage> clusterUpToDate() {
+        CompletableFuture<@Nullable Void> barrier = reads.ask(clock.nanoTime());
+        wake();
+        return barrier.thenApply(done -> cluster());
+    }
+
+    @Override
+    public CompletionStage<DefinitionsImage> upToDate() {
+        return clusterUpToDate().thenApply(ClusterImage::definitions);
+    }
+
+    @Override
+    public void addListener(MetadataListener listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void addListener(DefinitionsListener listener) {
+        listeners.add((delta, next) -> {
+            DefinitionsDelta definitions = delta.definitions();
+            if (!definitions.equals(DefinitionsDelta.NONE)) {
+                listener.changed(definitions, next.definitions());
+            }
+        });
+    }
+
+    @Override
+    public void addMajorityListener(MajorityListener listener) {
+        majorityListeners.add(listener);
+    }
+
+    @Override
+    public NodeName localNode() {
+        return settings.node();
+    }
+
+    @Override
+    public long boot() {
+        return identity.boot();
+    }
+
+    @Override
+    public UUID storeId() {
+        return identity.storeId();
+    }
+
+    @Override
+    public @Nullable NodeName raftLeader() {
+        RaftPeerId leader = raft.leader();
+        return leader == null ? null : new NodeName(leader.toString());
+    }
+
+    @Override
+    public boolean isRaftLeader() {
+        return raft.isLeader();
+    }
+
+    @Override
+    public boolean isAnsweredBy(NodeName node) {
+        return raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), settings.electionMax());
+    }
+
+    @Override
+    public boolean hasMajority() {
+        return majority.hasMajority();
+    }
+
+    /** The connection to Raft. */
+    RaftLink raft() {
+        return raft;
+    }
+
+    GroupFormation formation() {
+        return formation;
+    }
+
+    /** The current voters. */
+    public Set<NodeName> voters() {
+        return raft.members().stream()
+                .map(each -> new NodeName(each.getId().toString()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Writes a snapshot at once. Snapshots are also written automatically. */
+    CompletionStage<?> takeSnapshot() {
+        return raft.takeSnapshot();
+    }
+
+    /** Stops everything. Requests without an answer fail with an unknown outcome. */
+    @Override
+    public void close() throws IOException {
+        isClosing = true;
+        Worker running = worker;
+        if (running != null) {
+            running.close();
+        }
+        proposer.close();
+        commits.close();
+        reads.close();
+        raft.close();
+    }
+}

@@ -1,0 +1,137 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.CommandCodec;
+import io.leveret.node.cluster.metadata.ImageBytes;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.StoredFormat;
+import io.leveret.node.runtime.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the files of a Raft group that is closed. It takes all entries for committed, as a forced start does. */
+final class StoredLog {
+    private StoredLog() {}
+
+    /** The metadata after the last entry. */
+    static ClusterImage image(Path group) throws IOException {
+        return replay(group, (delta, image) -> {});
+    }
+
+    /** As {@link #image}. @param listener gets the snapshot as a reload, and then each command */
+    static ClusterImage replay(Path group, MetadataListener listener) throws IOException {
+        Path snapshot = snapshot(group);
+        long covered = snapshot == null ? -1 : index(snapshot);
+        try {
+            ClusterImage[] image = {
+                snapshot == null ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(snapshot))
+            };
+            listener.changed(ClusterDelta.RELOAD, image[0]);
+            forEach(group, entry -> {
+                byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
+                if (entry.getIndex() > covered && commands.length > 0) {
+                    for (CommandCodec.Proposal each : CommandCodec.ungroup(commands)) {
+                        long index = Math.max(entry.getIndex(), image[0].index() + 1);
+                        ClusterImage.Applied applied = image[0].apply(index, each.op(), each.command());
+                        image[0] = applied.image();
+                        listener.changed(applied.delta(), image[0]);
+                    }
+                }
+            });
+            return image[0];
+        } catch (CodecException e) {
+            StoredFormat.refuseIfUnknown(group, e);
+            throw new IOException("the metadata in " + group + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    /** Visits the entries, oldest first. @throws IOException names the file that is damaged */
+    static void forEach(Path group, Consumer<LogEntryProto> visitor) throws IOException {
+        List<LogSegmentPath> segments = list(group.resolve("current")).stream()
+                .map(LogSegmentPath::matchLogSegment)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+                .toList();
+        for (LogSegmentPath each : segments) {
+            forEach(each, visitor);
+        }
+    }
+
+    /** Visits the entries of one file. */
+    static void forEach(LogSegmentPath segment, Consumer<LogEntryProto> visitor) throws IOException {
+        try {
+            LogSegment.readSegmentFile(
+                    segment.getPath().toFile(),
+                    segment.getStartEnd(),
+                    SizeInBytes.valueOf(RaftTuning.COMMAND_BYTES_MAX),
+                    CorruptionPolicy.EXCEPTION,
+                    null,
+                    visitor);
+        } catch (IOException | IllegalStateException e) {
+            throw new IOException(segment.getPath() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Visits the bytes of each entry that has commands. */
+    static void forEachWithCommands(Path group, Consumer<byte[]> visitor) throws IOException {
+        forEach(group, entry -> {
+            byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
+            if (commands.length > 0) {
+                visitor.accept(commands);
+            }
+        });
+    }
+
+    /** The oldest snapshot that is kept, or the empty image. */
+    static ClusterImage oldest(Path group) throws IOException {
+        Optional<Path> file = list(group.resolve("sm")).stream()
+                .filter(each -> index(each) >= 0)
+                .min(Comparator.comparingLong(StoredLog::index));
+        try {
+            return file.isEmpty() ? ClusterImage.EMPTY : ImageBytes.decode(Files.readAllBytes(file.get()));
+        } catch (CodecException e) {
+            return ClusterImage.EMPTY;
+        }
+    }
+
+    /** The newest snapshot, or null. */
+    static @Nullable Path snapshot(Path group) throws IOException {
+        return list(group.resolve("sm")).stream()
+                .filter(each -> index(each) >= 0)
+                .max(Comparator.comparingLong(StoredLog::index))
+                .orElse(null);
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        if (!FileTree.isFolder(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        }
+    }
+
+    /** The log index of a snapshot; -1 for any other file. */
+    private static long index(Path file) {
+        Matcher name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
+                file.getFileName().toString());
+        return name.matches() ? Long.parseLong(name.group(2)) : -1;
+    }
+}

@@ -1,0 +1,61 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the metadata in a data folder says, whatever the cluster has agreed on since.
+ *
+ * @param queues by incarnation, also some that were deleted. The journal knows a queue only by that number
+ */
+public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queues) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredMetadata.class);
+
+    /** That of a folder without metadata. */
+    public static final StoredMetadata NONE = of(ClusterImage.EMPTY);
+
+    public static StoredMetadata of(ClusterImage image) {
+        Map<Long, QueueDefinition> queues = new HashMap<>();
+        image.placements()
+                .values()
+                .forEach(each -> queues.computeIfAbsent(
+                        each.incarnation(), any -> image.definitions().queue(each.queue())));
+        return new StoredMetadata(image, queues);
+    }
+
+    /** Reads the log of a store that has not started. Messages are kept without it, too, so damage is only logged. */
+    public static StoredMetadata read(MetadataSettings settings) {
+        Map<Long, QueueDefinition> queues = new HashMap<>();
+        try {
+            ClusterImage last = StoredLog.replay(new Comeback(settings).log(), (delta, image) -> {
+                if (delta.isReload()) {
+                    queues.putAll(of(image).queues);
+                }
+                delta.placements()
+                        .forEach(each -> queues.computeIfAbsent(
+                                each.incarnation(), any -> image.definitions().queue(each.queue())));
+            });
+            return new StoredMetadata(last, queues);
+        } catch (IOException e) {
+            LOG.warn("the names of the queues in this data folder are not known: {}", e.getMessage());
+            return NONE;
+        }
+    }
+
+    /** As {@link #read}, with the queues of an earlier snapshot: a node that has left its cluster has deleted its own. */
+    public static StoredMetadata readWithEarlier(MetadataSettings settings) throws IOException {
+        return read(settings).plus(of(StoredLog.oldest(new Comeback(settings).log())));
+    }
+
+    /** With the queues that only the other one knows. */
+    public StoredMetadata plus(StoredMetadata other) {
+        Map<Long, QueueDefinition> all = new HashMap<>(other.queues);
+        all.putAll(queues);
+        return new StoredMetadata(image, all);
+    }
+}

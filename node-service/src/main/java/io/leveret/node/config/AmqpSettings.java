@@ -1,0 +1,50 @@
+package io.leveret.node.config;
+
+import io.leveret.node.amqp.server.AmqpServerConfig;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The settings of the connections of clients.
+ *
+ * @param listeners without TLS; may be empty
+ * @param heartbeat offered to clients; zero: none
+ * @param mechanisms for logging in
+ * @param queueMasterLocator for queues whose argument and policy name none
+ */
+public record AmqpSettings(
+        List<InetSocketAddress> listeners, Duration heartbeat, Set<String> mechanisms, String queueMasterLocator) {
+    private static final String MECHANISMS = "LEVERET_AUTH_MECHANISMS";
+    private static final String LOCATOR = "LEVERET_QUEUE_MASTER_LOCATOR";
+    private static final Set<String> LOCATORS = Set.of("client-local", "min-masters", "random");
+    private static final int HEARTBEAT_USUAL = 60;
+    private static final int HEARTBEAT_MAX = 65_535;
+    private static final int PORT = 5_672;
+
+    /** @throws ConfigException when a setting is wrong */
+    static AmqpSettings read(EnvironmentSettings settings) {
+        Set<String> mechanisms = new TreeSet<>(settings.words(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
+        for (String each : mechanisms) {
+            if (!AmqpServerConfig.MECHANISMS.contains(each)) {
+                throw new ConfigException(MECHANISMS + ": '" + each + "' is not PLAIN, AMQPLAIN or EXTERNAL");
+            }
+        }
+        String locator = settings.text(LOCATOR, "client-local");
+        if (!LOCATORS.contains(locator)) {
+            throw new ConfigException(LOCATOR + ": '" + locator + "' is not client-local, min-masters or random");
+        }
+        return new AmqpSettings(
+                settings.listeners("LEVERET_AMQP_PORT", PORT),
+                settings.seconds("LEVERET_HEARTBEAT", HEARTBEAT_USUAL, 0, HEARTBEAT_MAX),
+                mechanisms,
+                locator);
+    }
+
+    /** The port that other programs are told; 0 when there is none without TLS. */
+    public int port() {
+        return listeners.isEmpty() ? 0 : listeners.get(0).getPort();
+    }
+}

@@ -1,0 +1,41 @@
+package io.leveret.node.config;
+
+import io.leveret.model.MemberAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a new node looks for a cluster, beside its list of members.
+ *
+ * @param dnsName resolves to the addresses of all nodes; null: there is no such name
+ * @param foundersMin the number of nodes that a new cluster needs
+ * @param contact the control address of a node whose cluster this one joins, as host:port; null: it may found one
+ */
+public record DiscoverySettings(
+        @Nullable String dnsName, int foundersMin, @Nullable String contact) {
+    private static final String DNS = "LEVERET_DISCOVERY_DNS";
+    private static final String EXPECTED = "LEVERET_EXPECTED_NODES";
+    private static final String JOIN = "LEVERET_JOIN";
+
+    /** @throws ConfigException when a setting is wrong */
+    static DiscoverySettings read(EnvironmentSettings settings) {
+        String dnsName = settings.given(DNS);
+        String expected = settings.text(EXPECTED, dnsName == null ? "1" : "");
+        if (!expected.matches("[1-9][0-9]?")) {
+            throw new ConfigException(EXPECTED + ": say how many nodes found the cluster, from 1 to 99. With " + DNS
+                    + " alone, nodes that do not see each other yet would found several");
+        }
+        String contact = settings.given(JOIN);
+        if (contact != null && dnsName != null) {
+            throw new ConfigException(
+                    JOIN + ": a node that joins this one has no use for " + DNS + ". Set one of the two");
+        }
+        boolean isComplete = contact == null || contact.matches(".*:[0-9]+");
+        return new DiscoverySettings(
+                dnsName, Integer.parseInt(expected), isComplete ? contact : contact + ":" + MemberAddress.CONTROL_PORT);
+    }
+
+    /** Whether these settings speak of other nodes. */
+    public boolean namesOthers() {
+        return dnsName != null || contact != null || foundersMin > 1;
+    }
+}

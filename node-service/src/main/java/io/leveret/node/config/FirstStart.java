@@ -1,0 +1,101 @@
+package io.leveret.node.config;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.FirstDefinitions;
+import io.leveret.node.cluster.metadata.FirstUser;
+import io.leveret.node.control.definitions.StartDefinitions;
+import io.leveret.node.runtime.Randomness;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings for the first start of a cluster, and the definitions that a node loads at each start.
+ *
+ * @param vhosts the first one is the default one
+ * @param permissions patterns for configure, write and read
+ * @param definitions null: none are loaded
+ */
+public record FirstStart(
+        String clusterName,
+        String user,
+        String password,
+        List<String> tags,
+        List<String> permissions,
+        List<VhostName> vhosts,
+        @Nullable Path definitions) {
+    private static final int SALT_BYTES = 4;
+    private static final int CLUSTER_ID_BYTES = 16;
+    private static final String PASSWORD = "LEVERET_DEFAULT_PASS";
+
+    /** @throws ConfigException when a setting is wrong */
+    static FirstStart read(EnvironmentSettings settings, String nodeName) {
+        List<VhostName> vhosts = new ArrayList<>();
+        vhosts.add(new VhostName(settings.text("LEVERET_DEFAULT_VHOST", "/")));
+        settings.words("LEVERET_FURTHER_VHOSTS", "").forEach(each -> vhosts.add(new VhostName(each)));
+        String definitions = settings.given("LEVERET_LOAD_DEFINITIONS");
+        String user = settings.text("LEVERET_DEFAULT_USER", "guest");
+        // A password may begin or end with a space.
+        String password = settings.environment().getOrDefault(PASSWORD, "");
+        if (password.isEmpty() && !user.equals("guest")) {
+            throw new ConfigException("LEVERET_DEFAULT_USER: " + user + " needs a password, in " + PASSWORD);
+        }
+        return new FirstStart(
+                settings.text("LEVERET_CLUSTER_NAME", nodeName),
+                user,
+                password.isEmpty() ? "guest" : password,
+                settings.words("LEVERET_DEFAULT_USER_TAGS", "administrator"),
+                List.of(
+                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_CONFIGURE"),
+                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_WRITE"),
+                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_READ")),
+                List.copyOf(vhosts),
+                definitions == null ? null : Path.of(definitions).toAbsolutePath());
+    }
+
+    private static String pattern(EnvironmentSettings settings, String name) {
+        String pattern = settings.text(name, ".*");
+        try {
+            Pattern.compile(pattern);
+        } catch (PatternSyntaxException e) {
+            throw new ConfigException(name + ": '" + pattern + "' is not a regular expression: " + e.getDescription());
+        }
+        return pattern;
+    }
+
+    /**
+     * The command that forms the cluster, if this is its first start.
+     *
+     * @param loaded its users take the place of the default one. If it has vhosts, only those default ones are made that
+     *     are among them
+     */
+    public ClusterCommand.Form form(@Nullable StartDefinitions loaded, Randomness randomness) {
+        Set<String> named = loaded == null ? Set.of() : loaded.vhosts();
+        List<VhostName> made = vhosts.stream()
+                .filter(each -> named.isEmpty() || named.contains(each.value()))
+                .toList();
+        byte[] salt = new byte[SALT_BYTES];
+        randomness.fill(salt);
+        byte[] clusterId = new byte[CLUSTER_ID_BYTES];
+        randomness.fill(clusterId);
+        FirstUser first = new FirstUser(
+                new UserDefinition(new UserName(user), PasswordHash.of(password, salt), PasswordHash.SHA_256, tags),
+                permissions.get(0),
+                permissions.get(1),
+                permissions.get(2));
+        return FirstDefinitions.form(clusterName, clusterId, made, loaded != null && loaded.hasUsers() ? null : first);
+    }
+
+    @Override
+    public String toString() {
+        return "FirstStart[user=" + user + ", vhosts=" + vhosts + "]";
+    }
+}

@@ -1,0 +1,64 @@
+package io.leveret.node.config;
+
+import io.leveret.node.prometheus.MetricsEndpoint;
+import io.leveret.node.tls.TlsFiles;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads where a node serves its metrics. */
+public final class MetricsSettings {
+    private static final String PORT = "LEVERET_METRICS_PORT";
+    private static final String PATH = "LEVERET_METRICS_PATH";
+    private static final String TLS_PORT = "LEVERET_METRICS_TLS_PORT";
+    private static final String NEED = "LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT";
+    private static final String NONE = "none";
+
+    private MetricsSettings() {}
+
+    /** @throws ConfigException when a setting is missing or wrong */
+    public static List<MetricsEndpoint> read(EnvironmentSettings settings) {
+        String tlsPort = settings.text(TLS_PORT, NONE);
+        // Who asks for TLS does not expect the same figures on an open port.
+        String port = settings.text(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
+        List<MetricsEndpoint> endpoints = new ArrayList<>();
+        if (!port.equals(NONE)) {
+            endpoints.add(endpoint(settings, EnvironmentSettings.port(PORT, port), null));
+        }
+        if (!tlsPort.equals(NONE)) {
+            endpoints.add(endpoint(settings, EnvironmentSettings.port(TLS_PORT, tlsPort), tls(settings)));
+        }
+        return List.copyOf(endpoints);
+    }
+
+    private static MetricsEndpoint endpoint(EnvironmentSettings settings, int port, @Nullable TlsFiles tls) {
+        String path = settings.text(PATH, "/metrics");
+        if (!path.matches("/[\\w./~-]*")) {
+            throw new ConfigException(PATH + ": '" + path + "' is not a path such as /metrics");
+        }
+        String address = settings.ownAddress("LEVERET_METRICS_BIND", settings.text("LEVERET_BIND", "0.0.0.0"));
+        return new MetricsEndpoint(
+                new InetSocketAddress(address, port),
+                path.replaceFirst("/+$", ""),
+                settings.flag("LEVERET_METRICS_PER_OBJECT"),
+                tls);
+    }
+
+    private static TlsFiles tls(EnvironmentSettings settings) {
+        return new TlsFiles(
+                file(settings, "LEVERET_METRICS_TLS_CERTIFICATE", TLS_PORT),
+                file(settings, "LEVERET_METRICS_TLS_KEY", TLS_PORT),
+                null,
+                settings.flag(NEED) ? file(settings, "LEVERET_METRICS_TLS_CA", NEED) : null);
+    }
+
+    private static Path file(EnvironmentSettings settings, String name, String neededBy) {
+        String given = settings.given(name);
+        if (given == null) {
+            throw new ConfigException(neededBy + " needs a PEM file in " + name);
+        }
+        return Path.of(given).toAbsolutePath();
+    }
+}

@@ -1,0 +1,184 @@
+package io.leveret.node.config;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.node.bridge.shovel.ShovelDefinition;
+import io.leveret.node.prometheus.MetricsEndpoint;
+import io.leveret.node.runtime.ShownSettings;
+import io.leveret.node.standby.StandbySettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a node from environment variables. The names are the same in {@code bin/leveret}, in compose files
+ * and in containers. {@code docs/reference/configuration.md} describes each.
+ *
+ * @param isWitness the node votes, and has neither queues nor clients
+ * @param members the nodes that a new node looks for, including itself
+ * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
+ * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
+ * @param netTickTime a node that is silent for this long counts as down
+ * @param loopbackUsers users who may connect only from the node's own machine
+ * @param shovels the static shovels
+ * @param tls null: AMQP without TLS only
+ * @param standby null: no other process waits for the data of this node
+ * @param shown the variables that all this was read from, without secrets
+ */
+public record NodeConfig(
+        NodeName nodeName,
+        boolean isWitness,
+        Path data,
+        String secret,
+        List<MemberAddress> members,
+        DiscoverySettings discovery,
+        AmqpSettings amqp,
+        List<MetricsEndpoint> metrics,
+        String clusterInterface,
+        Duration netTickTime,
+        Duration mirrorDeadline,
+        Duration publishDeadline,
+        Duration diskDeadline,
+        Duration pauseAfter,
+        Duration electionTimeout,
+        Duration consumerTimeout,
+        NodeLimits limits,
+        Set<String> loopbackUsers,
+        List<ShovelDefinition> shovels,
+        FirstStart firstStart,
+        @Nullable TlsSettings tls,
+        @Nullable StandbySettings standby,
+        Map<String, String> shown) {
+
+    /** About 31 years. */
+    private static final int CONSUMER_TIMEOUT_SECONDS_MAX = 1_000_000_000;
+
+    private static final int STANDBY_SECONDS_MAX = 3_600;
+
+    /** This node's own entry of the member list. */
+    public MemberAddress self() {
+        return members.stream()
+                .filter(each -> each.name().equals(nodeName))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("checked when the settings were read"));
+    }
+
+    /**
+     * Reads the settings. Blocks for some seconds when the name of this machine cannot be resolved yet.
+     *
+     * @throws ConfigException when a setting is missing or wrong
+     */
+    public static NodeConfig fromEnvironment(Map<String, String> environment) {
+        EnvironmentSettings settings = new EnvironmentSettings(environment);
+        NodeName name = new NodeName(settings.text("LEVERET_NODE_NAME", "rabbit1@localhost"));
+        List<MemberAddress> members = members(settings.text("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
+        DiscoverySettings discovery = DiscoverySettings.read(settings);
+        boolean isAlone = members.size() == 1 && !discovery.namesOthers();
+        Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
+        return new NodeConfig(
+                name,
+                isWitness(settings),
+                Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
+                settings.secret(),
+                members,
+                discovery,
+                AmqpSettings.read(settings),
+                MetricsSettings.read(settings),
+                clusterInterface(settings, isAlone),
+                netTickTime,
+                settings.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
+                settings.seconds("LEVERET_PUBLISH_DEADLINE_SECONDS", 20),
+                settings.seconds("LEVERET_DISK_DEADLINE_SECONDS", 10),
+                settings.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
+                settings.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1),
+                settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, CONSUMER_TIMEOUT_SECONDS_MAX),
+                NodeLimits.of(environment, Runtime.getRuntime().maxMemory()),
+                loopbackUsers(settings),
+                settings.shovels(),
+                FirstStart.read(settings, name.value()),
+                TlsSettings.read(settings),
+                standby(settings, members.get(0), isAlone),
+                ShownSettings.variables(environment));
+    }
+
+    private static boolean isWitness(EnvironmentSettings settings) {
+        String role = settings.text("LEVERET_ROLE", "broker");
+        if (!role.equals("broker") && !role.equals("witness")) {
+            throw new ConfigException("LEVERET_ROLE: '" + role + "' is neither broker nor witness");
+        }
+        if (role.equals("witness") && settings.flag("LEVERET_STANDBY")) {
+            throw new ConfigException("LEVERET_STANDBY: a witness has no queues that a standby could take over");
+        }
+        return role.equals("witness");
+    }
+
+    private static @Nullable StandbySettings standby(
+            EnvironmentSettings settings, MemberAddress self, boolean isAlone) {
+        Duration lease = settings.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, STANDBY_SECONDS_MAX);
+        Duration margin = settings.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, STANDBY_SECONDS_MAX);
+        if (!settings.flag("LEVERET_STANDBY")) {
+            return null;
+        }
+        if (!isAlone) {
+            throw new ConfigException("LEVERET_STANDBY: a node of a cluster has no standby; its queues are mirrored");
+        }
+        return new StandbySettings(lease, margin, self.control());
+    }
+
+    /** @param isAlone then a container in two networks need not say in which one the other nodes are */
+    private static String clusterInterface(EnvironmentSettings settings, boolean isAlone) {
+        String name = "LEVERET_CLUSTER_INTERFACE";
+        String address = isAlone ? settings.firstOwnAddress(name, "127.0.0.1") : settings.ownAddress(name, "127.0.0.1");
+        if (address.equals("0.0.0.0") || address.equals("0:0:0:0:0:0:0:0")) {
+            throw new ConfigException("LEVERET_CLUSTER_INTERFACE: " + address
+                    + " is every address of this machine; give the one that only the nodes and the admin reach");
+        }
+        return address;
+    }
+
+    /**
+     * The users in the list, or none for {@code none}. {@code guest} is left out when that user may connect from
+     * anywhere.
+     */
+    private static Set<String> loopbackUsers(EnvironmentSettings settings) {
+        String list = settings.text("LEVERET_LOOPBACK_USERS", "guest");
+        Set<String> users = new HashSet<>();
+        if (!list.equals("none")) {
+            for (String each : list.split(",")) {
+                users.add(each.strip());
+            }
+        }
+        if (settings.flag("LEVERET_GUEST_REMOTE")) {
+            users.remove("guest");
+        }
+        return Set.copyOf(users);
+    }
+
+    private static List<MemberAddress> members(String list, NodeName self) {
+        List<MemberAddress> members;
+        try {
+            members = MemberAddress.parseAll(list);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("LEVERET_INITIAL_MEMBERS: " + e.getMessage());
+        }
+        Set<NodeName> names = new HashSet<>();
+        for (MemberAddress member : members) {
+            if (!names.add(member.name())) {
+                throw new ConfigException("LEVERET_INITIAL_MEMBERS names " + member.name() + " twice");
+            }
+        }
+        if (!names.contains(self)) {
+            throw new ConfigException("LEVERET_INITIAL_MEMBERS does not name this node, " + self);
+        }
+        return members;
+    }
+
+    @Override
+    public String toString() {
+        return "NodeConfig[" + nodeName + ", data=" + data + ", members=" + members + "]";
+    }
+}

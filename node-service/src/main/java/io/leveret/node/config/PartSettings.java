@@ -1,0 +1,188 @@
+package io.leveret.node.config;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.node.amqp.server.AmqpServerConfig;
+import io.leveret.node.amqp.server.TlsConfig;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.discovery.RosterFile;
+import io.leveret.node.cluster.features.FeatureFile;
+import io.leveret.node.cluster.membership.Member;
+import io.leveret.node.cluster.membership.MembershipSettings;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.peer.PeerConfig;
+import io.leveret.node.cluster.peer.PeerTls;
+import io.leveret.node.cluster.placement.DeclarationPlacement;
+import io.leveret.node.cluster.raft.MetadataFolder;
+import io.leveret.node.cluster.raft.MetadataSettings;
+import io.leveret.node.cluster.replication.ReplicationSettings;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.upgrade.DataUpgrade;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the settings of a broker's parts from the configuration of its node.
+ *
+ * @param roster the cluster of the node when its broker starts
+ * @param version the version of Leveret
+ * @param tls null: without TLS, or before there is any connection
+ */
+public record PartSettings(
+        NodeConfig config,
+        Roster roster,
+        String version,
+        @Nullable TlsMaterial tls) {
+    private static final int CLUSTER_NAME_BYTES = 12;
+
+    /**
+     * The settings for the cluster that a data folder belongs to.
+     *
+     * @throws IOException when its roster is damaged
+     */
+    public static PartSettings of(NodeConfig config, Path data, String version, @Nullable TlsMaterial tls)
+            throws IOException {
+        // Whatever opens the data comes here first.
+        new FeatureFile(data).check();
+        Roster roster = new RosterFile(data).read().orElse(new Roster(Roster.NO_ID, config.members()));
+        if (!roster.has(config.nodeName())) {
+            throw new IOException(
+                    "the data in " + data + " does not belong to " + config.nodeName() + ", but to one of "
+                            + roster.members().stream().map(MemberAddress::name).toList()
+                            + ". Give the node its former name, or an empty data folder");
+        }
+        return new PartSettings(config, roster.with(config.self()), version, tls);
+    }
+
+    /** What checks and converts the data folder of a node without a standby. */
+    public static DataUpgrade upgrade(NodeConfig config) {
+        return new DataUpgrade(
+                config.data(),
+                config.members(),
+                (roster, data) -> new PartSettings(config, roster, "", null).metadata(data));
+    }
+
+    /** @param handshakes runs TLS handshakes */
+    public AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakes) {
+        TlsSettings settings = config.tls();
+        return AmqpServerConfig.of(
+                        new InetSocketAddress(0),
+                        config.nodeName().value(),
+                        version,
+                        config.nodeName() + "/" + identity.boot())
+                .withAddresses(config.amqp().listeners())
+                .withLogin(
+                        (int) config.amqp().heartbeat().toSeconds(),
+                        config.amqp().mechanisms())
+                .withSettleTimeout(config.consumerTimeout().toMillis())
+                .withLimits(config.limits().channelMax(), config.limits().server())
+                .withTls(
+                        settings == null || tls == null
+                                ? null
+                                : new TlsConfig(
+                                        settings.listeners(),
+                                        tls::context,
+                                        settings.clientCertificates(),
+                                        settings.loginFrom(),
+                                        settings.versions(),
+                                        handshakes));
+    }
+
+    /** @param data the data folder, which is not the configured one when a node has a standby */
+    public MetadataSettings metadata(Path data) {
+        MetadataSettings usual = MetadataSettings.of(
+                config.nodeName(),
+                roster.members().stream()
+                        .map(each -> new MetadataSettings.Voter(each.name(), each.host(), each.raftPort()))
+                        .toList(),
+                config.clusterInterface(),
+                MetadataFolder.in(data),
+                clusterName("cluster"),
+                config.pauseAfter());
+        return new MetadataSettings(
+                usual.node(),
+                usual.voters(),
+                usual.listenAddress(),
+                usual.folder(),
+                usual.clusterName(),
+                config.electionTimeout(),
+                usual.pauseAfter(),
+                usual.proposalDeadline(),
+                usual.snapshotEntries(),
+                tls == null || !isForCluster() ? null : new MetadataSettings.Tls(tls.keys(), tls.authorities()));
+    }
+
+    /**
+     * The cluster name is a hash of the secret. So nodes with different secrets never connect, and the name does not
+     * reveal the secret. Raft's name is its password, so Hazelcast has another one.
+     */
+    private String clusterName(String purpose) {
+        byte[] named = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(named);
+            return "leveret-" + HexFormat.of().formatHex(digest, 0, CLUSTER_NAME_BYTES);
+        } catch (NoSuchAlgorithmException every) {
+            throw new IllegalStateException("every Java platform has SHA-256", every);
+        }
+    }
+
+    /** A node that was reset keeps its secret and its address, and its former cluster may still call it. */
+    private String clusterSecret() {
+        return config.secret() + roster.clusterId();
+    }
+
+    private boolean isForCluster() {
+        return config.tls() != null && config.tls().isForCluster();
+    }
+
+    /** @param handshakes runs TLS handshakes */
+    public PeerConfig peers(NodeIdentity identity, WorkerPool handshakes) {
+        return new PeerConfig(
+                config.nodeName(),
+                identity.boot(),
+                new InetSocketAddress(config.clusterInterface(), config.self().linkPort()),
+                clusterSecret().getBytes(StandardCharsets.UTF_8),
+                config.netTickTime().toMillis(),
+                tls == null || !isForCluster() ? null : new PeerTls(tls::context, handshakes));
+    }
+
+    public DeclarationPlacement placement(Randomness chance) {
+        return new DeclarationPlacement(chance, config.amqp().queueMasterLocator());
+    }
+
+    public MembershipSettings membership(NodeIdentity identity) {
+        MemberAddress self = config.self();
+        Map<String, String> addresses = Map.of(
+                "link", self.host() + ":" + self.linkPort(),
+                "control", self.control(),
+                "amqp", self.host() + ":" + config.amqp().port());
+        return new MembershipSettings(
+                new Member(
+                        config.nodeName(),
+                        identity.storeId(),
+                        identity.boot(),
+                        version,
+                        (int) config.netTickTime().toSeconds(),
+                        addresses),
+                config.clusterInterface(),
+                self.hazelcastPort(),
+                roster.members().stream()
+                        .map(each -> each.host() + ":" + each.hazelcastPort())
+                        .toList(),
+                clusterName("members"));
+    }
+
+    public ReplicationSettings replication() {
+        ReplicationSettings usual = ReplicationSettings.standard();
+        return new ReplicationSettings(
+                config.mirrorDeadline().toNanos(), usual.bodyBytesMax(), usual.tickNanos(), usual.faultPauseNanos());
+    }
+}

@@ -1,0 +1,113 @@
+package io.leveret.node.config;
+
+import io.leveret.node.amqp.server.TlsConfig.ClientCertificates;
+import io.leveret.node.amqp.server.TlsConfig.LoginFrom;
+import io.leveret.node.tls.TlsFiles;
+import io.leveret.node.tls.TlsProtocols;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of TLS.
+ *
+ * @param listeners for AMQP with TLS; empty: only the nodes use TLS
+ * @param isForCluster whether the links and the Raft connections between the nodes use TLS, too
+ */
+public record TlsSettings(
+        List<InetSocketAddress> listeners,
+        TlsFiles files,
+        ClientCertificates clientCertificates,
+        LoginFrom loginFrom,
+        List<String> versions,
+        boolean isForCluster) {
+
+    private static final String PORT = "LEVERET_TLS_PORT";
+    private static final String KEY = "LEVERET_TLS_KEY";
+    private static final String CERTIFICATE = "LEVERET_TLS_CERTIFICATE";
+    private static final String KEYSTORE = "LEVERET_TLS_KEYSTORE";
+    private static final String PASSWORD = "LEVERET_TLS_PASSWORD";
+    private static final String CA = "LEVERET_TLS_CA";
+    private static final String VERIFY = "LEVERET_TLS_VERIFY_PEER";
+    private static final String NEED = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
+    private static final String LOGIN_FROM = "LEVERET_TLS_LOGIN_FROM";
+    private static final String CLUSTER = "LEVERET_TLS_CLUSTER";
+    private static final String VERSIONS = "LEVERET_TLS_VERSIONS";
+    private static final List<String> FURTHER =
+            List.of(PORT, KEY, PASSWORD, CA, VERIFY, NEED, LOGIN_FROM, CLUSTER, VERSIONS);
+
+    /** Null when TLS is not configured. @throws ConfigException when the settings contradict each other */
+    static @Nullable TlsSettings read(EnvironmentSettings settings) {
+        Path certificate = path(settings, CERTIFICATE);
+        Path keyStore = path(settings, KEYSTORE);
+        Path chain = certificate == null ? keyStore : certificate;
+        if (chain == null) {
+            FURTHER.stream()
+                    .filter(name -> settings.given(name) != null)
+                    .findFirst()
+                    .ifPresent(name -> {
+                        throw new ConfigException(name + " has no effect without " + CERTIFICATE + " or " + KEYSTORE);
+                    });
+            return null;
+        }
+        Path key = path(settings, KEY);
+        if (certificate != null && (key == null || keyStore != null)) {
+            throw new ConfigException(CERTIFICATE + " goes with " + KEY + ", and excludes " + KEYSTORE);
+        }
+        if (keyStore != null && key != null) {
+            throw new ConfigException(KEYSTORE + " excludes " + KEY);
+        }
+        Path authorities = path(settings, CA);
+        boolean isVerified = settings.flag(VERIFY);
+        if ((isVerified || settings.flag(CLUSTER)) != (authorities != null)) {
+            throw new ConfigException(CA + " goes together with " + VERIFY + "=true or " + CLUSTER + "=true");
+        }
+        if (settings.flag(NEED) && !isVerified) {
+            throw new ConfigException(NEED + "=true has no effect without " + VERIFY + "=true");
+        }
+        return new TlsSettings(
+                settings.listeners(PORT, 5_671),
+                new TlsFiles(chain, key, settings.given(PASSWORD), authorities),
+                clientCertificates(isVerified, settings.flag(NEED)),
+                loginFrom(settings.text(LOGIN_FROM, "distinguished_name")),
+                settings.words(VERSIONS, String.join(",", TlsProtocols.VERSIONS)).stream()
+                        .map(TlsSettings::version)
+                        .toList(),
+                settings.flag(CLUSTER));
+    }
+
+    private static ClientCertificates clientCertificates(boolean isVerified, boolean isNeeded) {
+        if (!isVerified) {
+            return ClientCertificates.NOT_ASKED;
+        }
+        return isNeeded ? ClientCertificates.NEEDED : ClientCertificates.WANTED;
+    }
+
+    private static String version(String word) {
+        return TlsProtocols.VERSIONS.stream()
+                .filter(word::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> new ConfigException(VERSIONS + ": '" + word + "' is neither TLSv1.3 nor TLSv1.2"));
+    }
+
+    private static LoginFrom loginFrom(String word) {
+        for (LoginFrom each : LoginFrom.values()) {
+            if (each.name().toLowerCase(Locale.ROOT).equals(word)) {
+                return each;
+            }
+        }
+        throw new ConfigException(LOGIN_FROM + ": '" + word + "' is neither distinguished_name nor common_name");
+    }
+
+    private static @Nullable Path path(EnvironmentSettings settings, String name) {
+        String given = settings.given(name);
+        return given == null ? null : Path.of(given).toAbsolutePath();
+    }
+
+    @Override
+    public String toString() {
+        return "TlsSettings[listeners=" + listeners + "]";
+    }
+}

@@ -1,0 +1,86 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.auth.PasswordHash;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The objects of a definitions file, or of several files that count as one. It serves for one import. One thread. */
+public final class DefinitionsFile {
+    private static final List<String> OF_CLUSTER =
+            List.of("users", "vhosts", "permissions", "topic_permissions", "global_parameters");
+    private static final List<String> OF_VHOST = List.of("parameters", "policies", "queues", "exchanges", "bindings");
+
+    /** The versions up to 3.5 knew MD5 only, so their files name no algorithm. */
+    private static final Pattern BEFORE_SHA = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
+
+    private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
+    private final Set<ImportEntry> usersWithMd5 = new HashSet<>();
+    private final @Nullable VhostName only;
+
+    /** @param only the vhost of all objects; null when each object names its own */
+    DefinitionsFile(@Nullable VhostName only) {
+        this.only = only;
+    }
+
+    /** One file for the whole cluster. */
+    public static DefinitionsFile of(JsonNode json) {
+        return new DefinitionsFile(null).add("", json);
+    }
+
+    /** @param prefix of the places, which tells the files apart */
+    DefinitionsFile add(String prefix, JsonNode json) {
+        OF_CLUSTER.forEach(kind -> add(prefix, json, kind));
+        OF_VHOST.forEach(kind -> add(prefix, json, kind));
+        return this;
+    }
+
+    private void add(String prefix, JsonNode json, String kind) {
+        List<ImportEntry> entries = byKind.computeIfAbsent(kind, key -> new ArrayList<>());
+        JsonNode list = json.path(kind);
+        if (json.hasNonNull(kind) && !list.isArray() && !(list.isObject() && list.isEmpty())) {
+            ImportEntry whole = new ImportEntry(kind, prefix + kind, list, null);
+            whole.refuse("this must be a list in brackets");
+            entries.add(whole);
+            return;
+        }
+        boolean isOfCluster = OF_CLUSTER.contains(kind);
+        boolean hasMd5 = kind.equals("users")
+                && BEFORE_SHA.matcher(json.path("rabbit_version").asString("")).matches();
+        for (int i = 0; i < list.size(); i++) {
+            ImportEntry entry =
+                    new ImportEntry(kind, prefix + kind + "[" + i + "]", list.path(i), isOfCluster ? null : only);
+            if (isOfCluster && only != null) {
+                entry.skip("only an import into the whole cluster takes " + kind);
+            }
+            if (hasMd5) {
+                usersWithMd5.add(entry);
+            }
+            entries.add(entry);
+        }
+    }
+
+    List<ImportEntry> entries(String kind) {
+        return byKind.getOrDefault(kind, List.of());
+    }
+
+    Stream<ImportEntry> entries() {
+        return byKind.values().stream().flatMap(List::stream);
+    }
+
+    /** The algorithm of a user's hash. */
+    String hashingAlgorithm(ImportEntry user) {
+        if (user.json().hasNonNull("hashing_algorithm")) {
+            return user.text("hashing_algorithm");
+        }
+        return usersWithMd5.contains(user) ? PasswordHash.MD5 : PasswordHash.SHA_256;
+    }
+}

@@ -1,0 +1,157 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.UserName;
+import io.leveret.model.view.ImportReport;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.control.definitions.ImportPlan.Step;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.scope.ControlScope;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * One import of definitions: first it is planned, which changes nothing, and then it may be applied. It adds and replaces
+ * objects, and deletes none. One thread, which it blocks. Bound: {@value #UNDER_WAY_MAX} proposals at a time.
+ */
+public final class DefinitionsImport {
+    private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
+
+    /** Half of what a node may have under way, so that its other changes do not wait for room. */
+    private static final int UNDER_WAY_MAX = 512;
+
+    /** A queue is much more work than any other object. */
+    private static final int QUEUES_UNDER_WAY_MAX = 128;
+
+    /** A change may be proposed again without harm, so a long import outlasts an election. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    /** Queues that are declared together are placed alike. So they are at most this part of those before them. */
+    private static final int PLACED_TOGETHER_DIVISOR = 8;
+
+    private final Definitions store;
+    private final DefinitionsFile file;
+    private final ImportPlan plan;
+    private boolean isApplied;
+
+    private DefinitionsImport(Definitions store, DefinitionsFile file, ImportPlan plan) {
+        this.store = store;
+        this.file = file;
+        this.plan = plan;
+    }
+
+    /** @param importer gets all permissions in new vhosts; null for nobody */
+    public static DefinitionsImport plan(ControlScope scope, DefinitionsFile file, @Nullable UserName importer) {
+        ClusterImage cluster = Await.result(scope.store().clusterUpToDate());
+        Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
+                .map(NodeName::value)
+                .collect(Collectors.toSet());
+        ImportPlan plan = new ImportPlan(cluster.definitions());
+        ImportedSettings settings = new ImportedSettings(file, plan, new ImportNotes(nodes));
+        new ImportedAccess(file, plan, scope.randomness()).read(importer);
+        settings.readBeforeQueues();
+        new ImportedTopology(plan).read(file);
+        settings.readAfterQueues();
+        ImportNotes.onMatches(file.entries("policies"), plan.image());
+        return new DefinitionsImport(scope.store(), file, plan);
+    }
+
+    /** Whether an object of the file is wrong. */
+    boolean isRefused() {
+        return file.entries().anyMatch(ImportEntry::isRefused);
+    }
+
+    ImportReport report() {
+        return ImportReport.of(isApplied, file.entries().map(ImportEntry::view).toList());
+    }
+
+    /** Why objects are refused or skipped, by the identity of their JSON. */
+    public Map<JsonNode, String> leftOut() {
+        Map<JsonNode, String> reasons = new IdentityHashMap<>();
+        file.entries()
+                .filter(ImportEntry::isLeftOut)
+                .forEach(each ->
+                        reasons.put(each.json(), String.join("; ", each.view().notes())));
+        return reasons;
+    }
+
+    /** Writes the counts into the log, and each object with notes. @param source a file, or who has sent it */
+    void log(String source) {
+        ImportReport report = report();
+        report.remarks().forEach(line -> LOG.warn("definitions from {}: {}", source, line));
+        LOG.info("definitions from {} are imported: {}", source, report.summary());
+    }
+
+    /** Makes all objects that are neither refused nor skipped. @param author as events name it */
+    public DefinitionsImport apply(String author) {
+        return apply(author, made -> {});
+    }
+
+    /** The number of changes that the file needs. */
+    int changes() {
+        return plan.rounds().stream().mapToInt(List::size).sum();
+    }
+
+    /** @param progress hears how many changes are made so far */
+    DefinitionsImport apply(String author, IntConsumer progress) {
+        int made = 0;
+        for (List<Step> round : plan.rounds()) {
+            int done = 0;
+            while (done < round.size()) {
+                boolean isQueue = round.get(done).change() instanceof DefinitionChange.DeclareQueue;
+                int size = isQueue ? Math.min(QUEUES_UNDER_WAY_MAX, 1 + done / PLACED_TOGETHER_DIVISOR) : UNDER_WAY_MAX;
+                List<Step> some = round.subList(done, Math.min(round.size(), done + size));
+                insist(some, author);
+                done += some.size();
+                made += some.size();
+                progress.accept(made);
+            }
+        }
+        isApplied = true;
+        return this;
+    }
+
+    private void insist(List<Step> steps, String author) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                propose(steps, author);
+                return;
+            } catch (ControlRefusal e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw ControlRefusal.unknownOutcome(
+                            "the import stopped at " + steps.get(0).entry().place() + ": " + e.reason()
+                                    + ". Import the file again to add the rest");
+                }
+            }
+        }
+    }
+
+    private void propose(List<Step> steps, String author) {
+        List<CompletionStage<Outcome>> outcomes =
+                steps.stream().map(each -> store.submit(each.change(), author)).toList();
+        for (int i = 0; i < steps.size(); i++) {
+            Outcome.Refusal refusal = Await.result(outcomes.get(i)).refusal();
+            if (refusal != null) {
+                switch (refusal.kind()) {
+                    case STALE, UNAVAILABLE -> throw ControlRefusal.unavailable(refusal.reason());
+                    default ->
+                        steps.get(i).entry().skip("the cluster has changed during the import: " + refusal.reason());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.view.ImportProgress;
+import io.leveret.model.view.ImportReport;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.Resources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Exports and imports definitions: see {@code docs/reference/definitions.md}. */
+public final class DefinitionsResource {
+    private final Resources resources;
+
+    /** The imports of this node. Bound: one for each thread of the HTTP server. */
+    private final Map<ControlRequest, ImportProgress> underWay = new ConcurrentHashMap<>();
+
+    public DefinitionsResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(
+                        "GET",
+                        "definitions",
+                        request -> Answer.of(DefinitionsExport.all(
+                                resources.cluster().image().definitions(),
+                                resources.scope().version())))
+                .add("GET", "definitions/{}", this::exportVhost)
+                .add("POST", "definitions", request -> importAll(request, null))
+                .add("POST", "definitions/{}", this::importVhost)
+                .add("GET", "imports", request -> Answer.of(importsOfAllNodes()))
+                .add("GET", "node/imports", request -> Answer.of(List.copyOf(underWay.values())));
+    }
+
+    private List<ImportProgress> importsOfAllNodes() {
+        MetadataStore store = resources.scope().store();
+        List<NodeName> others = store.cluster().nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(ClusterNode::name)
+                .filter(node -> !node.equals(store.localNode()))
+                .toList();
+        List<ImportProgress> all = new ArrayList<>(underWay.values());
+        for (JsonNode told :
+                resources.cluster().glances(others, "/node/imports").values()) {
+            told.forEach(each -> all.add(Json.convert(each, ImportProgress.class)));
+        }
+        return all;
+    }
+
+    private Answer exportVhost(ControlRequest request) {
+        var image = resources.cluster().image().definitions();
+        if (image.vhost(request.vhost(0)) == null) {
+            throw ControlRefusal.badRequest("vhost_not_found");
+        }
+        return Answer.of(DefinitionsExport.of(image, request.vhost(0)));
+    }
+
+    private Answer importVhost(ControlRequest request) {
+        if (resources.cluster().image().definitions().vhost(request.vhost(0)) == null) {
+            throw ControlRefusal.noVhost();
+        }
+        return importAll(request, request.vhost(0));
+    }
+
+    /** @param only the vhost of all objects in the file; null when each object names its own */
+    private Answer importAll(ControlRequest request, @Nullable VhostName only) {
+        String node = resources.scope().store().localNode().value();
+        BiConsumer<Integer, Integer> progress =
+                (done, total) -> underWay.put(request, new ImportProgress(node, request.author(), done, total));
+        try {
+            progress.accept(0, 0);
+            return importAll(request, only, progress);
+        } finally {
+            underWay.remove(request);
+        }
+    }
+
+    private Answer importAll(ControlRequest request, @Nullable VhostName only, BiConsumer<Integer, Integer> progress) {
+        JsonNode file = Json.parse(request.body());
+        if (!file.isObject()) {
+            throw ControlRefusal.badRequest("failed_to_parse_json");
+        }
+        DefinitionsImport planned =
+                DefinitionsImport.plan(resources.writable(), new DefinitionsFile(only).add("", file), request.user());
+        boolean isDryRun = request.flag("dry-run");
+        boolean isReported = isDryRun || request.flag("report");
+        if (planned.isRefused()) {
+            ImportReport report = planned.report();
+            ControlRefusal refusal = ControlRefusal.badRequest(String.join("\n", report.faults()));
+            Map<String, Object> body = refusal.body();
+            if (isReported) {
+                body.put("report", report);
+            }
+            return new Answer(refusal.status(), body, Map.of());
+        }
+        if (!isDryRun) {
+            planned.apply(request.author(), done -> progress.accept(done, planned.changes()))
+                    .log("user '" + request.author() + "'");
+        }
+        return isReported ? Answer.of(planned.report()) : Answer.done();
+    }
+}

@@ -1,0 +1,126 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.resource.ParameterResource;
+import io.leveret.node.control.resource.PolicyResource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Plans the parameters and policies of a definitions file. One thread. */
+final class ImportedSettings {
+    private static final String VHOST_LIMITS = "vhost-limits";
+    private static final String NAME = "name";
+    private static final String VALUE = "value";
+
+    private final DefinitionsFile file;
+    private final ImportPlan plan;
+    private final ImportNotes notes;
+    private final Set<VhostName> limited = new HashSet<>();
+
+    ImportedSettings(DefinitionsFile file, ImportPlan plan, ImportNotes notes) {
+        this.file = file;
+        this.plan = plan;
+        this.notes = notes;
+    }
+
+    /** Policies come before queues, so that these begin with their mirrors. */
+    void readBeforeQueues() {
+        plan.readLast(file.entries("global_parameters"), this::globalParameter);
+        plan.readLast(parameters(false), this::parameter);
+        plan.read(file.entries("vhosts"), this::limits);
+        plan.readLast(
+                file.entries("policies"),
+                entry -> plan.add(entry, new DefinitionChange.PutPolicy(policy(entry, entry.json(), false))));
+    }
+
+    /** A shovel would declare a missing queue, with other arguments than those in the file. */
+    void readAfterQueues() {
+        plan.readLast(parameters(true), this::shovel);
+    }
+
+    private List<ImportEntry> parameters(boolean isShovel) {
+        return file.entries("parameters").stream()
+                .filter(each -> each.optional("component").equals(ShovelReader.COMPONENT) == isShovel)
+                .toList();
+    }
+
+    private void globalParameter(ImportEntry entry) {
+        String name = entry.text(NAME);
+        if (FeatureFlags.owns(name)) {
+            entry.skip("each cluster sets its own feature flags");
+        } else if (ParameterResource.isHidden(name)) {
+            entry.skip("only 'leveretctl migrate start' starts a migration");
+        } else {
+            Object value = Json.value(entry.json().path(VALUE));
+            plan.add(entry, new DefinitionChange.PutGlobalParameter(name, Objects.requireNonNullElse(value, "")));
+        }
+    }
+
+    private PolicyDefinition policy(ImportEntry entry, JsonNode json, boolean isOperator) {
+        PolicyDefinition policy = PolicyResource.definition(plan.vhost(entry), entry.text(NAME), json, isOperator);
+        notes.onKeys(entry, policy);
+        return policy;
+    }
+
+    private void parameter(ImportEntry entry) {
+        VhostName vhost = plan.vhost(entry);
+        String component = entry.text("component");
+        JsonNode value = entry.json().path(VALUE);
+        if (component.equals("operator_policy")) {
+            plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy(entry, asObject(value), true)));
+        } else if (component.equals(VHOST_LIMITS)) {
+            limited.add(vhost);
+            plan.add(entry, put(vhost, component, entry.text(NAME), asObject(value)));
+        } else if (ParameterResource.COMPONENTS.contains(component)) {
+            plan.add(entry, put(vhost, component, entry.text(NAME), value));
+        } else {
+            entry.skip("Leveret does not have the plugin for the component '" + component + "'");
+        }
+    }
+
+    /** The limits in a vhost count unless the file has them as a parameter, too. */
+    private void limits(ImportEntry entry) {
+        VhostName vhost = new VhostName(entry.text(NAME));
+        JsonNode limits = asObject(entry.json().path("limits"));
+        if (!limits.isEmpty() && !limited.contains(vhost)) {
+            plan.addPart(entry, put(vhost, VHOST_LIMITS, "limits", limits));
+        }
+    }
+
+    private void shovel(ImportEntry entry) {
+        JsonNode value = entry.json().path(VALUE);
+        if (Stream.of("src-protocol", "dest-protocol")
+                .anyMatch(key -> value.path(key).asString("").equals("amqp10"))) {
+            entry.skip("shovels cannot speak AMQP 1.0");
+        } else {
+            parameter(entry);
+            ImportNotes.onShovel(entry, plan.image());
+        }
+    }
+
+    private static DefinitionChange put(VhostName vhost, String component, String name, JsonNode value) {
+        return new DefinitionChange.PutParameter(ParameterResource.definition(vhost, component, name, value, null));
+    }
+
+    /** Some versions write an object as a list of pairs. Other values stay as they are. */
+    private static JsonNode asObject(JsonNode value) {
+        if (!value.isArray()
+                || !value.values().stream()
+                        .allMatch(pair -> pair.size() == 2 && pair.path(0).isString())) {
+            return value;
+        }
+        ObjectNode object = Json.MAPPER.createObjectNode();
+        value.forEach(pair -> object.set(pair.path(0).stringValue(), asObject(pair.path(1))));
+        return object;
+    }
+}

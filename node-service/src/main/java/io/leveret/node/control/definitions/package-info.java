@@ -1,0 +1,5 @@
+/** The export and import of definitions. */
+@NullMarked
+package io.leveret.node.control.definitions;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package io.leveret.node.control.http;
+
+import io.leveret.model.ShortString;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+
+/**
+ * Refuses JSON that no resource can take, before it becomes a tree: numbers and names that AMQP cannot express, and more
+ * values than the heap has room for. Pure.
+ */
+final class BodyLimits {
+    /** An import takes about 100 bytes for each token of its file, and may take half of the heap. */
+    private static final int HEAP_BYTES_PER_TOKEN = 200;
+
+    private BodyLimits() {}
+
+    static void check(byte[] body, long heapBytes) {
+        long tokens = 0;
+        try (JsonParser parser = Json.MAPPER.createParser(body)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                check(token, parser);
+                tokens++;
+            }
+        } catch (JacksonException e) {
+            throw ControlRefusal.badRequest("not_json");
+        }
+        long needed = tokens * HEAP_BYTES_PER_TOKEN;
+        if (needed > heapBytes) {
+            throw new ControlRefusal(
+                    413,
+                    "too_large",
+                    "the body needs a node with a heap of " + (needed >> 20) + " MiB, and this one has "
+                            + (heapBytes >> 20) + ". Send it in parts, or raise -Xmx in LEVERET_JAVA_OPTS");
+        }
+    }
+
+    private static void check(JsonToken token, JsonParser parser) {
+        boolean isTooLarge = token == JsonToken.VALUE_NUMBER_INT
+                ? parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                : token == JsonToken.VALUE_NUMBER_FLOAT && Double.isInfinite(parser.getDoubleValue());
+        if (isTooLarge) {
+            throw ControlRefusal.badRequest("the number at " + place(parser) + " does not fit into 64 bits");
+        }
+        if (token == JsonToken.PROPERTY_NAME && !ShortString.fits(parser.currentName())) {
+            throw ControlRefusal.badRequest(
+                    "a name is longer than " + ShortString.BYTES_MAX + " bytes, at " + place(parser));
+        }
+    }
+
+    private static String place(JsonParser parser) {
+        return parser.streamReadContext().pathAsPointer().toString();
+    }
+}

@@ -1,0 +1,75 @@
+package io.leveret.node.control.http;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An exception that is answered with an HTTP error. */
+public final class ControlRefusal extends RuntimeException {
+    private final int status;
+    private final String error;
+    private final transient Object reason;
+
+    public ControlRefusal(int status, String error, String reason) {
+        this(status, error, (Object) reason);
+    }
+
+    private ControlRefusal(int status, String error, Object reason) {
+        super(reason.toString(), null, false, false);
+        this.status = status;
+        this.error = error;
+        this.reason = reason;
+    }
+
+    /** Clients know this reason as a list of words. */
+    public static ControlRefusal badRequest(List<String> words) {
+        return new ControlRefusal(400, "bad_request", words);
+    }
+
+    public static ControlRefusal badRequest(String reason) {
+        return new ControlRefusal(400, "bad_request", reason);
+    }
+
+    /** The object in the path does not exist. */
+    public static ControlRefusal notFound() {
+        return new ControlRefusal(404, "Object Not Found", "Not Found");
+    }
+
+    public static ControlRefusal noVhost() {
+        return new ControlRefusal(404, "not_found", "vhost_not_found");
+    }
+
+    public static ControlRefusal accessRefused() {
+        return new ControlRefusal(401, "not_authorised", "Access refused.");
+    }
+
+    /** Nothing was changed, so the client may ask another node. */
+    public static ControlRefusal unavailable(String reason) {
+        return new ControlRefusal(503, "unavailable", reason);
+    }
+
+    /** The change was started, and its outcome is unknown. */
+    public static ControlRefusal unknownOutcome(String reason) {
+        return new ControlRefusal(504, "unknown_outcome", reason);
+    }
+
+    public int status() {
+        return status;
+    }
+
+    public String error() {
+        return error;
+    }
+
+    public String reason() {
+        return String.valueOf(getMessage());
+    }
+
+    /** The body of the answer. {@code reason} is a sentence, or a list where clients expect one. */
+    public Map<String, Object> body() {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("error", error);
+        body.put("reason", reason);
+        return body;
+    }
+}

@@ -1,0 +1,77 @@
+package io.leveret.node.control.http;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A request with a valid signature.
+ *
+ * @param parts the values of the route's variables in the path, decoded
+ * @param user the user who sends the request; null for the operator, who may do everything
+ * @param memory what the request may take for its answer
+ */
+public record ControlRequest(
+        String method,
+        List<String> parts,
+        Map<String, String> query,
+        Map<String, String> headers,
+        byte[] body,
+        @Nullable UserName user,
+        RequestMemory.Share memory) {
+    private static final String OPERATOR = "rmq-cli";
+
+    /** Who makes the change, as events name it. */
+    public String author() {
+        return user == null ? OPERATOR : user.value();
+    }
+
+    public String part(int index) {
+        return parts.get(index);
+    }
+
+    /** The vhost in the path. An invalid name is answered like an unknown one. */
+    public VhostName vhost(int index) {
+        try {
+            return new VhostName(parts.get(index));
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.notFound();
+        }
+    }
+
+    public boolean flag(String name) {
+        return "true".equals(query.get(name));
+    }
+
+    /** The number of the page in the query, from 1. */
+    public int page() {
+        String page = query.getOrDefault("page", "");
+        return page.matches("[1-9][0-9]{0,8}") ? Integer.parseInt(page) : 1;
+    }
+
+    /** The body as a JSON object. An empty body counts as an empty object. */
+    public JsonNode json() {
+        JsonNode json = Json.parse(body);
+        if (!json.isObject()) {
+            throw ControlRefusal.badRequest("not_json");
+        }
+        return json;
+    }
+
+    /** The body as a record. */
+    public <T> T json(Class<T> type) {
+        return Json.convert(json(), type);
+    }
+
+    /** A member of the body. The request is refused when it is missing. */
+    public JsonNode required(String member) {
+        JsonNode value = json().path(member);
+        if (value.isMissingNode()) {
+            throw ControlRefusal.badRequest("[{key_missing," + member + "}]");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,56 @@
+package io.leveret.node.control.http;
+
+import jakarta.servlet.http.HttpServlet;
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import org.apache.coyote.AbstractProtocol;
+import org.apache.tomcat.util.buf.EncodedSolidusHandling;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServer;
+
+/** The HTTP server on the control port: the control API, and the probes for balancers and orchestrators. */
+public final class ControlServer implements AutoCloseable {
+    /** These come out of the file descriptors that the AMQP server leaves free. */
+    private static final int SOCKETS_MAX = 400;
+
+    private final WebServer server;
+
+    /**
+     * Opens the port.
+     *
+     * @param api see {@code ControlApi.servlet}
+     * @param isReady whether clients can be served; any thread
+     * @throws WebServerException when the port is taken
+     */
+    public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier isReady) {
+        if (address.isUnresolved()) {
+            throw new IllegalArgumentException("the name " + address.getHostString() + " has no address");
+        }
+        TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(address.getPort());
+        factory.setAddress(address.getAddress());
+        factory.addConnectorCustomizers(connector -> {
+            // Names may contain a slash, which is percent-encoded in a path.
+            connector.setEncodedSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
+            connector.setEncodedReverseSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
+            AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
+            protocol.setMinSpareThreads(1);
+            protocol.setMaxConnections(SOCKETS_MAX);
+        });
+        server = factory.getWebServer(context -> {
+            context.addServlet("control", api).addMapping("/control/*");
+            context.addServlet("probes", new ProbeServlet(isReady)).addMapping("/");
+        });
+        server.start();
+    }
+
+    /** The port that was opened. */
+    public int port() {
+        return server.getPort();
+    }
+
+    @Override
+    public void close() {
+        server.stop();
+        server.destroy();
+    }
+}

@@ -1,0 +1,186 @@
+package io.leveret.node.control.http;
+
+import io.leveret.model.UserName;
+import io.leveret.model.control.ApiError;
+import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.ControlVersion;
+import io.leveret.model.control.Receivers;
+import io.leveret.node.broker.auth.AccessRefusedException;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The control API, which {@code docs/internals/control-api.md} describes. It reads the raw request line, because the
+ * signature covers it and names may contain any character. It runs on the threads of the HTTP server, which may block.
+ */
+public final class ControlServlet extends HttpServlet {
+    private static final long serialVersionUID = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(ControlServlet.class);
+    /** The definitions of a large cluster take a few megabytes. */
+    private static final int BODY_BYTES_MAX = 64 << 20;
+
+    /** Logins and questions are answered also while a large import has all memory for bodies. */
+    private static final int SMALL_BODY_BYTES = 4 << 10;
+
+    private static final int UNSIGNED = 401;
+    /** Clients of an earlier version send no digest of the body, which must be read to check the signature. */
+    private static final int UNSIGNED_BYTES_MAX = 64 << 10;
+
+    private final transient RequestGuard guard;
+    private final transient Routes routes;
+    private final transient RequestMemory memory;
+
+    public ControlServlet(RequestGuard guard, Routes routes, RequestMemory memory) {
+        this.guard = guard;
+        this.routes = routes;
+        this.memory = memory;
+    }
+
+    @Override
+    protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        response.setHeader(Receivers.HEADER, guard.receiver());
+        response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
+        try (RequestMemory.Share share = memory.share()) {
+            write(answered(request, share), response);
+        }
+    }
+
+    @SuppressWarnings("IllegalCatch") // an executor edge: a fault of ours answers 500 and harms no other request
+    private Answer answered(HttpServletRequest request, RequestMemory.Share share) throws IOException {
+        try {
+            return answer(request, share);
+        } catch (ControlRefusal e) {
+            if (e.status() != UNSIGNED) { // a client that still sends would not see the answer
+                request.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }
+            return new Answer(e.status(), e.body(), Map.of());
+        } catch (AccessRefusedException e) {
+            ControlRefusal refusal = ControlRefusal.accessRefused();
+            return new Answer(refusal.status(), refusal.body(), Map.of());
+        } catch (IllegalArgumentException e) {
+            // Names and definitions refuse wrong values in this way, with a sentence for the user.
+            LOG.debug("refused {} {}", request.getMethod(), request.getRequestURI(), e);
+            ControlRefusal refusal = ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+            return new Answer(refusal.status(), refusal.body(), Map.of());
+        } catch (RuntimeException e) {
+            LOG.error("cannot answer {} {}", request.getMethod(), request.getRequestURI(), e);
+            return new Answer(500, new ApiError("internal_error", e.toString()), Map.of());
+        }
+    }
+
+    private Answer answer(HttpServletRequest request, RequestMemory.Share share) throws IOException {
+        String query = request.getQueryString();
+        String target = request.getRequestURI() + (query == null ? "" : "?" + query);
+        String user = header(request, ControlSignature.USER_HEADER);
+        String given = header(request, ControlSignature.BODY_HEADER);
+        byte[] unsigned = given.isEmpty() ? request.getInputStream().readNBytes(UNSIGNED_BYTES_MAX) : new byte[0];
+        String digest = given.isEmpty() ? ControlSignature.digest(unsigned) : given;
+        guard.check(
+                new ControlSignature.Request(
+                        request.getMethod(),
+                        target,
+                        user,
+                        header(request, ControlSignature.TIME_HEADER),
+                        header(request, ControlSignature.NONCE_HEADER)),
+                digest,
+                header(request, ControlSignature.SIGNATURE_HEADER));
+        int version = ControlVersion.of(request.getHeader(ControlVersion.HEADER));
+        if (!ControlVersion.isSupported(version)) {
+            throw ControlRefusal.badRequest(
+                    "the caller has version " + version + " of the control API, and this node has "
+                            + ControlVersion.CURRENT + ". Use programs that are at most one release apart");
+        }
+        byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
+        List<String> path = segments(request.getRequestURI());
+        Routes.Match match = routes.find(request.getMethod(), path);
+        BodyLimits.check(body, Runtime.getRuntime().maxMemory());
+        ControlRequest signed = new ControlRequest(
+                request.getMethod(), match.parts(), query(query), headers(request), body, user(user), share);
+        return match.handler().handle(signed);
+    }
+
+    /** Reads the body, for which the signature holds if it has this digest. */
+    private static byte[] body(HttpServletRequest request, String digest, RequestMemory.Share share)
+            throws IOException {
+        long length = Math.max(0, request.getContentLengthLong());
+        if (length > BODY_BYTES_MAX) {
+            throw new ControlRefusal(413, "too_large", "the body has more than " + BODY_BYTES_MAX + " bytes");
+        }
+        if (length > SMALL_BODY_BYTES && !share.take(length)) {
+            throw ControlRefusal.unavailable("other requests take the memory for bodies");
+        }
+        byte[] body = request.getInputStream().readNBytes((int) length);
+        if (!ControlSignature.digest(body).equals(digest)) {
+            throw RequestGuard.refused("the body is not the one that was signed, or its length was not sent");
+        }
+        return body;
+    }
+
+    private static String header(HttpServletRequest request, String name) {
+        String value = request.getHeader(name);
+        return value == null ? "" : value;
+    }
+
+    private static Map<String, String> headers(HttpServletRequest request) {
+        String reason = request.getHeader("X-Reason");
+        return reason == null ? Map.of() : Map.of("x-reason", reason);
+    }
+
+    private static @Nullable UserName user(String header) {
+        return header.isEmpty() ? null : new UserName(decoded(header));
+    }
+
+    /** The segments after {@code /control}, decoded once. */
+    private static List<String> segments(String uri) {
+        List<String> segments = new ArrayList<>();
+        String[] raw = uri.split("/", -1);
+        for (int i = 2; i < raw.length; i++) {
+            segments.add(decoded(raw[i]));
+        }
+        return segments;
+    }
+
+    private static Map<String, String> query(@Nullable String query) {
+        Map<String, String> values = new LinkedHashMap<>();
+        if (query != null) {
+            for (String pair : query.split("&")) {
+                int equals = pair.indexOf('=');
+                String name = equals < 0 ? pair : pair.substring(0, equals);
+                values.put(
+                        decoded(name).toLowerCase(Locale.ROOT), equals < 0 ? "" : decoded(pair.substring(equals + 1)));
+            }
+        }
+        return values;
+    }
+
+    private static String decoded(String text) {
+        try {
+            // In a path a plus sign has no special meaning.
+            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest("a percent sign in the path or query is not followed by two digits");
+        }
+    }
+
+    private static void write(Answer answer, HttpServletResponse response) throws IOException {
+        response.setStatus(answer.status());
+        answer.headers().forEach(response::setHeader);
+        if (answer.body() != null) {
+            response.setContentType("application/json");
+            Json.write(answer.body(), response.getOutputStream());
+        }
+    }
+}

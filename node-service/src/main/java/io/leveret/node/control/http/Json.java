@@ -1,0 +1,94 @@
+package io.leveret.node.control.http;
+
+import io.leveret.node.broker.message.FieldTableCodec;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads and writes the JSON of the control API. */
+public final class Json {
+    public static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(FieldTableCodec.DEPTH_MAX) // the same depth as AMQP tables
+                            .build())
+                    .build())
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .build();
+
+    private Json() {}
+
+    public static JsonNode parse(byte[] body) {
+        if (body.length == 0) {
+            return MAPPER.createObjectNode();
+        }
+        try {
+            return MAPPER.readTree(body);
+        } catch (JacksonException e) {
+            throw ControlRefusal.badRequest("not_json");
+        }
+    }
+
+    public static <T> T convert(JsonNode json, Class<T> type) {
+        try {
+            return MAPPER.treeToValue(json, type);
+        } catch (JacksonException e) {
+            throw ControlRefusal.badRequest(e.getOriginalMessage());
+        }
+    }
+
+    /** Writes while it converts: lists may be long. */
+    static void write(Object body, OutputStream out) {
+        MAPPER.writeValue(out, body);
+    }
+
+    public static byte[] bytes(Object body) {
+        return MAPPER.writeValueAsBytes(body);
+    }
+
+    /** The value in the types of definitions: String, Long, Double, Boolean, List, Map. */
+    public static @Nullable Object value(JsonNode json) {
+        if (json.isString()) {
+            return json.stringValue();
+        }
+        if (json.isBoolean()) {
+            return json.booleanValue();
+        }
+        if (json.isIntegralNumber()) {
+            return json.canConvertToLong() ? (Object) json.longValue() : json.doubleValue();
+        }
+        if (json.isNumber()) {
+            return json.doubleValue();
+        }
+        if (json.isArray()) {
+            List<@Nullable Object> list = new ArrayList<>();
+            json.forEach(element -> list.add(value(element)));
+            return Collections.unmodifiableList(list);
+        }
+        return json.isObject() ? object(json) : null;
+    }
+
+    /** The members of an object, in their order; empty when the value is not an object. */
+    @SuppressWarnings("NullAway")
+    public // a JSON null is a valid value here, and validators refuse it where necessary
+    static Map<String, Object> object(JsonNode json) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        json.properties().forEach(entry -> map.put(entry.getKey(), value(entry.getValue())));
+        return Collections.unmodifiableMap(map);
+    }
+
+    public static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+}

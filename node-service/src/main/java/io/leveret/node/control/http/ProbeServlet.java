@@ -1,0 +1,33 @@
+package io.leveret.node.control.http;
+
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+
+/** Answers probes without asking for the secret. Paths and answers are those of Spring's actuator, which the admin has. */
+final class ProbeServlet extends HttpServlet {
+    private static final long serialVersionUID = 1;
+
+    private final transient BooleanSupplier isReady;
+
+    ProbeServlet(BooleanSupplier isReady) {
+        this.isReady = isReady;
+    }
+
+    @Override
+    protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        switch (request.getRequestURI()) {
+            case "/actuator/health/liveness" -> answer(true, response);
+            case "/actuator/health", "/actuator/health/readiness" -> answer(isReady.getAsBoolean(), response);
+            default -> response.setStatus(HttpServletResponse.SC_NOT_FOUND);
+        }
+    }
+
+    private static void answer(boolean isUp, HttpServletResponse response) throws IOException {
+        response.setStatus(isUp ? HttpServletResponse.SC_OK : HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+        response.setContentType("application/json");
+        response.getOutputStream().print(isUp ? "{\"status\":\"UP\"}" : "{\"status\":\"OUT_OF_SERVICE\"}");
+    }
+}

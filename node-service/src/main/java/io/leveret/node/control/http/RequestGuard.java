@@ -1,0 +1,86 @@
+package io.leveret.node.control.http;
+
+import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.Receivers;
+import io.leveret.node.runtime.NodeClock;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Accepts requests that are signed with the cluster's secret, recent, for this process, and not repeated. Nonces are remembered for twice
+ * the allowed clock difference. After that a repeated request is refused because of its age. The lock is held only for
+ * one lookup in a map. Any thread.
+ */
+public final class RequestGuard {
+    /**
+     * Maximum number of remembered requests. Normal clients send fewer within two minutes. Further requests are
+     * refused.
+     */
+    private static final int NONCES_MAX = 200_000;
+
+    private static final int NONCE_LETTERS_MIN = 16;
+    private static final int NONCE_LETTERS_MAX = 100;
+
+    private final ControlSignature signature;
+    private final NodeClock clock;
+    private final String receiver;
+    private final Map<String, Long> seen = new LinkedHashMap<>();
+
+    /** @param receiver a random name for this process, without a dot */
+    public RequestGuard(ControlSignature signature, NodeClock clock, String receiver) {
+        this.receiver = receiver;
+        this.signature = signature;
+        this.clock = clock;
+    }
+
+    /**
+     * Throws a refusal unless the request is signed, recent and new.
+     *
+     * @param digest of the body, which the caller has yet to read and compare
+     */
+    void check(ControlSignature.Request request, String digest, String given) {
+        long now = clock.currentTimeMillis();
+        long at = time(request.millis());
+        if (!signature.matches(request, digest, given)) {
+            throw refused("the signature is missing or was made with another secret");
+        }
+        if (Math.abs(now - at) > ControlSignature.SKEW_MILLIS_MAX) {
+            throw refused("the request is too old, or the clocks of the machines differ by more than a minute");
+        }
+        if (request.nonce().length() < NONCE_LETTERS_MIN || request.nonce().length() > NONCE_LETTERS_MAX) {
+            throw refused("the nonce must have 16 to 100 characters");
+        }
+        if (!Receivers.isFor(receiver, request.nonce())) {
+            throw new ControlRefusal(Receivers.MISDIRECTED, "misdirected", "the request is for another process");
+        }
+        if (!isNew(request.nonce(), now)) {
+            throw refused("the request was sent before");
+        }
+    }
+
+    /** The name of this process, which every answer must have. */
+    String receiver() {
+        return receiver;
+    }
+
+    private static long time(String millis) {
+        try {
+            return Long.parseLong(millis);
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    private synchronized boolean isNew(String nonce, long now) {
+        Iterator<Map.Entry<String, Long>> oldest = seen.entrySet().iterator();
+        while (oldest.hasNext() && oldest.next().getValue() < now - 2 * ControlSignature.SKEW_MILLIS_MAX) {
+            oldest.remove();
+        }
+        return seen.size() < NONCES_MAX && seen.putIfAbsent(nonce, now) == null;
+    }
+
+    static ControlRefusal refused(String reason) {
+        return new ControlRefusal(401, ControlSignature.REFUSED, reason);
+    }
+}

@@ -1,0 +1,82 @@
+package io.leveret.node.control.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The handlers by method and path. Built once, then read by any thread. */
+public final class Routes {
+    /** A variable in a path. */
+    private static final String VARIABLE = "{}";
+
+    private final List<Route> all = new ArrayList<>();
+
+    /** Answers a request. It may block, because it does not run on an event loop. */
+    @FunctionalInterface
+    public interface Handler {
+        Answer handle(ControlRequest request);
+    }
+
+    /** The handler for a path, with the values of the path's variables. */
+    public record Match(Handler handler, List<String> parts) {}
+
+    /** A row of the table. */
+    private record Route(String method, List<String> pattern, Handler handler) {
+        @Nullable
+        List<String> parts(List<String> path) {
+            if (path.size() != pattern.size()) {
+                return null;
+            }
+            List<String> parts = new ArrayList<>();
+            for (int i = 0; i < path.size(); i++) {
+                if (pattern.get(i).equals(VARIABLE)) {
+                    parts.add(path.get(i));
+                } else if (!pattern.get(i).equals(path.get(i))) {
+                    return null;
+                }
+            }
+            return parts;
+        }
+    }
+
+    /** @param path such as {@code queues/{}/{}}; if two paths match, the one that was added first is used */
+    public Routes add(String method, String path, Handler handler) {
+        all.add(new Route(method, List.of(path.split("/")), handler));
+        return this;
+    }
+
+    /** Adds a route that refuses every user, and serves only the command line. */
+    public Routes addForOperator(String method, String path, Handler handler) {
+        return add(method, path, request -> {
+            if (request.user() != null) {
+                throw ControlRefusal.accessRefused();
+            }
+            return handler.handle(request);
+        });
+    }
+
+    /** The method and path of every route, such as {@code PUT queues/{}/{}}. */
+    public List<String> names() {
+        return all.stream()
+                .map(route -> route.method() + " " + String.join("/", route.pattern()))
+                .toList();
+    }
+
+    /**
+     * The handler for a request.
+     *
+     * @param path decoded segments
+     * @throws ControlRefusal when the path does not exist, or not for this method
+     */
+    public Match find(String method, List<String> path) {
+        boolean isThere = false;
+        for (Route route : all) {
+            List<String> parts = route.parts(path);
+            if (parts != null && route.method().equals(method)) {
+                return new Match(route.handler(), parts);
+            }
+            isThere |= parts != null;
+        }
+        throw isThere ? new ControlRefusal(405, "method_not_allowed", "Method Not Allowed") : ControlRefusal.notFound();
+    }
+}

@@ -1,0 +1,309 @@
+package io.leveret.node.control.migration;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.MigrationFinding;
+import io.leveret.model.view.MigrationReport;
+import io.leveret.model.view.MigrationView;
+import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
+import io.leveret.node.bridge.migration.Migration;
+import io.leveret.node.bridge.migration.MigrationException;
+import io.leveret.node.bridge.migration.Migrations;
+import io.leveret.node.bridge.migration.OtherCluster;
+import io.leveret.node.bridge.migration.Review;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.control.definitions.DefinitionsFile;
+import io.leveret.node.control.definitions.DefinitionsImport;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.Resources;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.NodeClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Moves a running RabbitMQ cluster to this one: {@code leveretctl migrate}. */
+public final class MigrationResource {
+    private static final String PARAMETERS = "parameters";
+    private static final String TEST_BODY = "a test of the migration";
+    private static final long TEST_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+    private static final long TEST_PAUSE_MILLIS = 100;
+    private static final long TEST_QUEUE_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+    private final Resources resources;
+    private final NodeClock clock;
+
+    public MigrationResource(Resources resources, NodeClock clock) {
+        this.resources = resources;
+        this.clock = clock;
+    }
+
+    public void addTo(Routes routes) {
+        MigrationStatus status = new MigrationStatus(resources);
+        routes.add("POST", "migration/check", this::check)
+                .add("POST", "migration", this::start)
+                .add("GET", "migration", request -> Answer.of(status.view(underWay())))
+                .add("GET", "node/migration", request -> Answer.of(status.here()))
+                .add("POST", "migration/drain", this::drain)
+                .add("POST", "migration/back", this::back)
+                .add("DELETE", "migration", request -> finish(request, status));
+    }
+
+    /** What the other cluster has. */
+    private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners) {}
+
+    private static Found ask(OtherCluster other) throws MigrationException {
+        return new Found(
+                other.get("/api/definitions"),
+                other.get("/api/queues"),
+                other.get("/api/overview").path("listeners"));
+    }
+
+    private Answer check(ControlRequest request) {
+        JsonNode file = request.json().path("definitions");
+        if (file.isObject()) {
+            JsonNode nothing = Json.MAPPER.createArrayNode();
+            return Answer.of(report(new Found(file, nothing, nothing), image(), null, null));
+        }
+        try {
+            return Answer.of(report(ask(new OtherCluster(source(request))), image(), null, null));
+        } catch (MigrationException e) {
+            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String source(ControlRequest request) {
+        return request.required("from").asString("");
+    }
+
+    private DefinitionsImage image() {
+        return resources.cluster().image().definitions();
+    }
+
+    /**
+     * @param image the definitions of this cluster before the migration
+     * @param faults of an import that was made; null to find out without a change
+     */
+    private MigrationReport report(
+            Found found, DefinitionsImage image, @Nullable Map<JsonNode, String> faults, @Nullable String test) {
+        Map<JsonNode, String> known = faults == null ? plan(found.definitions).leftOut() : faults;
+        List<MigrationFinding> findings = new Review(
+                        found.definitions,
+                        found.queues,
+                        (kind, object) -> known.get(object),
+                        name -> image.user(new UserName(name)) != null)
+                .findings(found.listeners);
+        boolean isAsked = !found.listeners.isEmpty();
+        return new MigrationReport(
+                findings,
+                isAsked ? sum(found.queues, "messages") : null,
+                isAsked ? sum(found.queues, "message_bytes") : null,
+                leastDiskFree(),
+                test);
+    }
+
+    private DefinitionsImport plan(JsonNode file) {
+        return DefinitionsImport.plan(resources.scope(), DefinitionsFile.of(file), null);
+    }
+
+    private static long sum(JsonNode queues, String member) {
+        long sum = 0;
+        for (JsonNode each : queues) {
+            sum += each.path(member).asLong(0);
+        }
+        return sum;
+    }
+
+    private @Nullable Long leastDiskFree() {
+        return resources.cluster().reports(Set.of(Part.NODE), ClusterView.Selection.ALL).stream()
+                .map(NodeReport::figures)
+                .filter(Objects::nonNull)
+                .map(figures -> figures.diskFree())
+                .filter(Objects::nonNull)
+                .min(Long::compare)
+                .orElse(null);
+    }
+
+    private @Nullable Migration current() {
+        return Migration.of(image());
+    }
+
+    private Migration underWay() {
+        Migration migration = current();
+        if (migration == null) {
+            throw new ControlRefusal(404, "not_found", "no migration is under way");
+        }
+        return migration;
+    }
+
+    private void store(Migration migration) {
+        resources.change(new DefinitionChange.PutGlobalParameter(Migration.PARAMETER, migration.toValue()));
+    }
+
+    private Answer start(ControlRequest request) {
+        Migration before = current();
+        if (before != null && !before.isBack()) {
+            throw ControlRefusal.badRequest("a migration is under way. End it first with 'leveretctl migrate finish'");
+        }
+        resources.writable();
+        try {
+            OtherCluster other = new OtherCluster(before == null ? source(request) : before.source());
+            Found found = ask(other);
+            DefinitionsImage imageBefore = image();
+            if (before != null) {
+                store(before.turned(false));
+                return Answer.of(report(found, image(), Map.of(), test(other, found)));
+            }
+            List<String> brokers = brokers(request, other);
+            List<Map<String, Object>> held = new ArrayList<>();
+            Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
+                    .apply(request.author())
+                    .leftOut();
+            store(new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held));
+            return Answer.of(report(found, imageBefore, faults, test(other, found)));
+        } catch (MigrationException e) {
+            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** AMQP addresses from the request, or those that the other cluster lists. */
+    private static List<String> brokers(ControlRequest request, OtherCluster other) throws MigrationException {
+        List<String> named = new ArrayList<>();
+        for (JsonNode each : request.json().path("amqp")) {
+            try {
+                BrokerAddress address = BrokerAddress.parse(each.asString(""));
+                if (address.isLocal()
+                        || address.vhost() != null
+                        || !address.options().isEmpty()) {
+                    throw ControlRefusal.badRequest(
+                            "an AMQP address for a migration has no vhost and no options: amqp://user:password@host");
+                }
+                named.add(address.uri());
+            } catch (InvalidAddressException e) {
+                throw ControlRefusal.badRequest("an AMQP address " + e.getMessage());
+            }
+        }
+        return named.isEmpty() ? other.brokers() : named;
+    }
+
+    /** The objects stay the same, because faults are found by them. */
+    private static JsonNode withoutHeld(JsonNode file, List<Map<String, Object>> held) {
+        ObjectNode rest = Json.MAPPER.createObjectNode();
+        file.properties().forEach(member -> rest.set(member.getKey(), member.getValue()));
+        ArrayNode parameters = rest.putArray(PARAMETERS);
+        for (JsonNode each : file.path(PARAMETERS)) {
+            if (Review.isHeld(each)) {
+                held.add(Json.object(each));
+            } else {
+                parameters.add(each);
+            }
+        }
+        return rest;
+    }
+
+    /** Sends a message through a link, because a link that only says it runs proves little. */
+    private @Nullable String test(OtherCluster other, Found found) throws MigrationException {
+        String vhost = found.definitions.path("vhosts").path(0).path("name").asString("");
+        QueueName queue = new QueueName(new VhostName(vhost), Migrations.TEST_QUEUE);
+        Map<String, Object> expires = Map.of("x-expires", TEST_QUEUE_MILLIS);
+        other.send(
+                "PUT",
+                OtherCluster.path("queues", vhost, Migrations.TEST_QUEUE),
+                Map.of("durable", true, "arguments", expires));
+        long begin = clock.nanoTime();
+        try {
+            other.send(
+                    "POST",
+                    OtherCluster.path("exchanges", vhost, "amq.default", "publish"),
+                    Map.of(
+                            "routing_key",
+                            Migrations.TEST_QUEUE,
+                            "payload",
+                            TEST_BODY,
+                            "payload_encoding",
+                            "string",
+                            "properties",
+                            Map.of()));
+            resources.change(
+                    new DefinitionChange.DeclareQueue(new QueueDefinition(queue, true, false, false, expires), null));
+            while (clock.nanoTime() - begin < TEST_NANOS_MAX) {
+                if (Await.result(resources.vhost(queue.vhost()).inspectQueue(queue.value(), ""))
+                                .counts()
+                                .ready()
+                        > 0) {
+                    return "a test message has come through in "
+                            + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin) + " ms";
+                }
+                TimeUnit.MILLISECONDS.sleep(TEST_PAUSE_MILLIS);
+            }
+            return "no test message has come through yet: see 'leveretctl migrate status'";
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw new MigrationException("this node is stopping");
+        } finally {
+            // The one there expires when the link has ended.
+            Await.result(resources.vhost(queue.vhost()).deleteQueue(queue.value(), false, false, ""));
+        }
+    }
+
+    private Answer drain(ControlRequest request) {
+        Migration migration = underWay();
+        String pattern = request.json().path("pattern").asString(".*");
+        try {
+            BoundedPattern.compile(pattern);
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest("the pattern of queue names is not usable: " + e.getMessage());
+        }
+        store(migration.draining(pattern));
+        return Answer.done();
+    }
+
+    private Answer back(ControlRequest request) {
+        store(underWay().turned(true));
+        return Answer.done();
+    }
+
+    private Answer finish(ControlRequest request, MigrationStatus status) {
+        Migration migration = underWay();
+        if (!request.flag("force")) {
+            refuseIfUnfinished(status.view(migration));
+        }
+        JsonNode file = Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : migration.held()));
+        Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
+        resources.change(new DefinitionChange.DeleteGlobalParameter(Migration.PARAMETER));
+        JsonNode nothing = Json.MAPPER.createArrayNode();
+        return Answer.of(report(new Found(file, nothing, nothing), image(), faults, null));
+    }
+
+    private static void refuseIfUnfinished(MigrationView view) {
+        long left = view.queues().stream()
+                .mapToLong(each -> Objects.requireNonNullElse(each.left(), 0L))
+                .sum();
+        if (view.error() != null) {
+            throw ControlRefusal.badRequest("whether anything is left is unknown: " + view.error());
+        } else if (left > 0 || !view.clients().isEmpty()) {
+            throw ControlRefusal.badRequest("there are still " + left + " messages and "
+                    + view.clients().size() + " clients left: see 'leveretctl migrate status'");
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.PublisherKind;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.SavedMessage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.QueuePage;
+import io.leveret.node.cluster.replication.RestorePage;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.ControlScope;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Reads the messages of a queue page by page, and puts such pages into a queue. Only for the operator. */
+public final class BackupResource {
+    /** A larger body is read in parts. */
+    private static final int PART_BYTES = 16 << 20;
+    /** For callers that know no parts. They restore a message in one request, which takes 64 MiB of Base64. */
+    private static final int WHOLE_BYTES_MAX = 32 << 20;
+
+    private final Resources resources;
+    private final AtomicLong serials = PublisherKind.RESTORE.serials();
+    private final PartialBody partial = new PartialBody();
+
+    public BackupResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("POST", "backup/{}/{}/read", this::read)
+                .add("POST", "backup/{}/{}/restore", this::restore)
+                .add("POST", "backup/{}/{}/write", this::write);
+    }
+
+    /** @param next the body of the request for the next page; null after the last */
+    record Page(List<BackupMessage> messages, QueuePage.@Nullable Cursor next) {}
+
+    private QueuePlacement placement(ControlRequest request) {
+        if (request.user() != null) {
+            throw ControlRefusal.accessRefused();
+        }
+        QueuePlacement queue =
+                Await.result(resources.writable().store().clusterUpToDate()).placement(QueueResource.name(request));
+        if (queue == null) {
+            throw gone();
+        }
+        return queue;
+    }
+
+    /** Not 404, which a node answers that does not know backups. */
+    private static ControlRefusal gone() {
+        return new ControlRefusal(410, "gone", "it does not exist any more");
+    }
+
+    /** The answer of the queue's leader; null if that is this node. @param action the end of the path, with its query */
+    private @Nullable Answer forwarded(ControlRequest request, QueuePlacement queue, String action, byte[] body) {
+        NodeName leader = queue.leader();
+        if (leader == null) {
+            throw ControlRefusal.unavailable("it has no leader");
+        }
+        String path = PeerControl.path("backup", request.part(0), request.part(1)) + "/" + action;
+        if (leader.equals(resources.scope().store().localNode())) {
+            return null;
+        }
+        Answer answer = resources.cluster().forward(leader, "POST", path, body);
+        // leveretctl would take this reason for that of the node it asked, and give up.
+        if (answer.body() instanceof JsonNode json
+                && json.path("reason").asString("").equals(Resources.STOPPED)) {
+            throw ControlRefusal.unavailable("the broker of its leader " + leader + " is stopped or still starting");
+        }
+        return answer;
+    }
+
+    private Answer read(ControlRequest request) {
+        QueuePlacement queue = placement(request);
+        resources.require(Feature.QUEUE_BACKUP);
+        String offset = request.query().get("offset");
+        if (offset != null && !offset.matches("[0-9]{1,9}")) {
+            throw ControlRefusal.badRequest("the offset must be a number of bytes");
+        }
+        QueuePage.Cursor from =
+                request.json().isEmpty() ? QueuePage.Cursor.first(queue) : request.json(QueuePage.Cursor.class);
+        Answer theirs = forwarded(request, queue, offset == null ? "read" : "read?offset=" + offset, Json.bytes(from));
+        if (theirs != null) {
+            return theirs;
+        }
+        ControlScope scope = resources.scope();
+        QueuePage page = Await.result(scope.replicas().page(from));
+        long bytes = page.messages().stream()
+                .mapToLong(each -> each.message().memoryBytes())
+                .sum();
+        if (!request.memory().take(bytes)) {
+            throw ControlRefusal.unavailable("other requests take the memory for bodies");
+        }
+        QueueDefinition definition = scope.store().image().queue(queue.queue());
+        boolean isForDelays = definition != null && DelayQueue.isOne(definition);
+        return Answer.of(new Page(
+                page.messages().stream()
+                        .map(each -> shown(each.message(), isForDelays ? each.expiresAtMillis() : null, offset))
+                        .toList(),
+                page.next()));
+    }
+
+    private static BackupMessage shown(Message message, @Nullable Long due, @Nullable String offset) {
+        if (offset != null) {
+            return BackupMessage.of(message, due, Integer.parseInt(offset), PART_BYTES);
+        }
+        if (message.body().length > WHOLE_BYTES_MAX) {
+            throw ControlRefusal.badRequest("it has a message of " + message.body().length
+                    + " bytes. Upgrade leveretctl and all nodes to copy messages of more than " + WHOLE_BYTES_MAX);
+        }
+        return BackupMessage.of(message, due, 0, WHOLE_BYTES_MAX);
+    }
+
+    /** See {@link RestorePage}. A part of a large message comes alone. */
+    record Restore(long restore, long first, @Nullable List<BackupMessage> messages) {}
+
+    private Answer restore(ControlRequest request) {
+        QueuePlacement queue = placement(request);
+        Answer theirs = forwarded(request, queue, "restore", request.body());
+        if (theirs != null) {
+            return theirs;
+        }
+        ControlScope scope = resources.scope();
+        Restore asked = request.json(Restore.class);
+        RestorePage page = new RestorePage(asked.restore, asked.first, whole(asked, queue, scope));
+        return Answer.of(Await.result(scope.replicas().restore(queue, page).exceptionally(fault -> {
+            Throwable cause = fault.getCause() == null ? fault : fault.getCause();
+            throw cause instanceof QueueUnavailableException
+                    ? ControlRefusal.unavailable(String.valueOf(cause.getMessage()))
+                    : new CompletionException(cause);
+        })));
+    }
+
+    private List<SavedMessage> whole(Restore asked, QueuePlacement queue, ControlScope scope) {
+        List<BackupMessage> messages = asked.messages;
+        if (messages == null || messages.isEmpty()) {
+            return List.of();
+        }
+        refuseInAlarm(scope);
+        if (messages.stream().allMatch(each -> each.part() == null)) {
+            return messages.stream().map(each -> each.with(each.bytes())).toList();
+        }
+        BackupMessage only = messages.get(0);
+        BackupMessage.Part part = only.part();
+        if (part == null || messages.size() > 1) {
+            throw ControlRefusal.badRequest("a part of a message must be alone in its request");
+        }
+        PartialBody.Owner owner = new PartialBody.Owner(queue.incarnation(), asked.restore, asked.first);
+        byte[] body = partial.add(owner, part, only.bytes(), scope.executor());
+        return body == null ? List.of() : List.of(only.with(body));
+    }
+
+    private static void refuseInAlarm(ControlScope scope) {
+        String blocked = scope.figures().blockedBy();
+        if (blocked != null) {
+            throw ControlRefusal.unavailable("publishers are blocked: " + blocked);
+        }
+    }
+
+    /** Publishes the messages, under the limits of the queue. The leveretctl of release 0.3.0 restores in this way. */
+    private Answer write(ControlRequest request) {
+        QueueName name = placement(request).queue();
+        ControlScope scope = resources.scope();
+        refuseInAlarm(scope);
+        List<Message> messages = request.required("messages").values().stream()
+                .map(each -> Json.convert(each, BackupMessage.class))
+                .map(each -> each.with(each.bytes()).message())
+                .toList();
+        Await.result(scope.queues().ready(name));
+        QueueHandle queue = scope.queues().find(name);
+        if (queue == null) {
+            throw gone();
+        }
+        int refused =
+                Await.result(new PagePublisher(scope.executor(), serials.getAndIncrement()).publish(queue, messages));
+        if (refused > 0) {
+            throw ControlRefusal.badRequest(
+                    "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");
+        }
+        if (!queue.equals(scope.queues().find(name))) {
+            throw gone(); // a deleted queue confirms everything
+        }
+        return Answer.done();
+    }
+}

@@ -1,0 +1,87 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.view.ClusterView;
+import java.util.List;
+import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+
+/** Finds the node that must do an action, and hands the request to it. The caller has checked the user's permissions. */
+final class Delegation {
+    private final ClusterView cluster;
+    private final ClusterImage image;
+
+    Delegation(ClusterView cluster) {
+        this.cluster = cluster;
+        this.image = cluster.image();
+    }
+
+    ClusterImage image() {
+        return image;
+    }
+
+    /** The member of this name. The request is refused unless it runs. */
+    NodeName running(String name) {
+        NodeName node = image.nodes().keySet().stream()
+                .filter(each -> each.value().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new ControlRefusal(
+                        404,
+                        "not_found",
+                        "the cluster has no node '" + name + "'. Its nodes are "
+                                + image.nodes().keySet()));
+        if (!image.isLive(node)) {
+            throw ControlRefusal.badRequest(node + " is down. Start it first");
+        }
+        return node;
+    }
+
+    /** The running members besides this node. */
+    List<NodeName> others() {
+        return image.nodes().keySet().stream()
+                .filter(each -> image.isLive(each) && !isSelf(each))
+                .toList();
+    }
+
+    private boolean isSelf(NodeName node) {
+        return node.equals(cluster.scope().store().localNode());
+    }
+
+    QueuePlacement queue(QueueName name) {
+        QueuePlacement queue = image.placement(name);
+        if (queue == null) {
+            throw new ControlRefusal(404, "not_found", "there is no queue " + name);
+        }
+        return queue;
+    }
+
+    NodeName leader(QueuePlacement queue) {
+        NodeName leader = queue.leader();
+        if (leader == null || !image.isLive(leader)) {
+            throw ControlRefusal.badRequest(
+                    "queue " + queue.queue() + " has no leader. Start one of " + queue.nodes() + " first");
+        }
+        return leader;
+    }
+
+    /** Answers here if this is the node. Else that node gets the request's method and body for the path. */
+    Answer at(NodeName node, ControlRequest request, String path, Supplier<Answer> here) {
+        if (isSelf(node)) {
+            return here.get();
+        }
+        Answer answer = cluster.forward(node, request.method(), path, request.body());
+        if (answer.body() instanceof JsonNode body
+                && body.path("error")
+                        .asString("")
+                        .equals(ControlRefusal.notFound().error())) {
+            throw ControlRefusal.badRequest(node + " runs a release that cannot do this. Upgrade it first");
+        }
+        return answer;
+    }
+}

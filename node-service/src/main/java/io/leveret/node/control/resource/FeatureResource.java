@@ -1,0 +1,67 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.view.FeatureView;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The feature flags. */
+public final class FeatureResource {
+    /** Scripts ask for these. They are always on. */
+    private static final List<FeatureView> OF_RABBITMQ = List.of(
+            feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
+            feature("drop_unroutable_metric", "Count unroutable publishes to be dropped in stats"),
+            feature("empty_basic_get_metric", "Count AMQP `basic.get` on empty queues in stats"),
+            feature(
+                    "implicit_default_bindings",
+                    "Default bindings are now implicit, instead of being stored in the database"),
+            feature("maintenance_mode_status", "Maintenance mode status"),
+            feature("quorum_queue", "Support queues of type `quorum`"),
+            feature("user_limits", "Configure connection and channel limits for a user"),
+            feature("virtual_host_metadata", "Virtual host metadata (description, tags, etc)"));
+
+    private final Resources resources;
+
+    public FeatureResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "feature-flags", this::list).add("PUT", "feature-flags/{}/enable", this::enable);
+    }
+
+    private static FeatureView feature(String name, String description) {
+        return new FeatureView(name, description, "", "enabled", "stable", "rabbit");
+    }
+
+    private Answer list(ControlRequest request) {
+        FeatureFlags flags = new FeatureFlags(resources.cluster().image());
+        List<FeatureView> all = new ArrayList<>(OF_RABBITMQ);
+        for (Feature each : Feature.values()) {
+            String state = flags.isEnabled(each) ? "enabled" : "disabled";
+            all.add(new FeatureView(each.flag(), each.description(), "", state, "stable", "leveret"));
+        }
+        all.sort(Comparator.comparing(FeatureView::name));
+        return Answer.of(all);
+    }
+
+    private Answer enable(ControlRequest request) {
+        String name = request.part(0);
+        for (Feature each : Feature.values()) {
+            if (each.flag().equals(name)) {
+                resources.require(each);
+                return Answer.done();
+            }
+        }
+        if (OF_RABBITMQ.stream().noneMatch(each -> each.name().equals(name))) {
+            throw ControlRefusal.badRequest("there is no feature flag '" + name + "'");
+        }
+        return Answer.done();
+    }
+}

@@ -1,0 +1,120 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.view.FederationLinkView;
+import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.federation.Federation;
+import io.leveret.node.bridge.federation.FederationLink;
+import io.leveret.node.bridge.federation.FederationReport;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.view.ClusterView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** The states of the federation links. Parameters and policies define them. */
+public final class FederationResource {
+    private final Resources resources;
+    private final Federation federation = new Federation();
+
+    public FederationResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "federation-links", request -> Answer.of(all(vhost -> true)))
+                .add("GET", "federation-links/{}", this::ofVhost)
+                .add("GET", "node/federation-links", request -> Answer.of(here()))
+                .add("POST", "federation-links/{}/{}/restart", this::restart);
+    }
+
+    private Bridges bridges() {
+        return resources.scope().bridges();
+    }
+
+    private Answer ofVhost(ControlRequest request) {
+        VhostName vhost = request.vhost(0);
+        resources.imageWith(vhost);
+        return Answer.of(all(vhost::equals));
+    }
+
+    private List<FederationLinkView> here() {
+        String self = resources.scope().store().localNode().value();
+        List<FederationLinkView> links = new ArrayList<>();
+        for (Bridges.Running each : bridges().here()) {
+            if (each.plan() instanceof FederationLink link) {
+                links.add(FederationReport.view(each.task(), link, self, each.progress()));
+            }
+        }
+        return links;
+    }
+
+    /** The links that nodes run, and those that no node runs or whose node does not answer. */
+    private List<FederationLinkView> all(Predicate<VhostName> which) {
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        Map<String, BridgePlan> plans = federation.plans(image);
+        if (plans.isEmpty()) {
+            return List.of();
+        }
+        List<FederationLinkView> running = new ArrayList<>(here());
+        List<NodeName> others = image.nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(ClusterNode::name)
+                .filter(name -> !name.equals(resources.scope().store().localNode()))
+                .toList();
+        for (JsonNode answer : cluster.glances(others, "/node/federation-links").values()) {
+            answer.forEach(each -> running.add(Json.convert(each, FederationLinkView.class)));
+        }
+        Map<String, FederationLinkView> byId = running.stream()
+                .collect(Collectors.toMap(FederationLinkView::id, each -> each, (first, second) -> first));
+        List<FederationLinkView> links = new ArrayList<>();
+        plans.forEach((task, plan) -> {
+            FederationLink link = (FederationLink) plan;
+            if (which.test(link.vhost())) {
+                FederationLinkView view = byId.get(FederationReport.id(task));
+                links.add(view == null ? FederationReport.view(task, link, null, null) : view);
+            }
+        });
+        return links;
+    }
+
+    private Answer restart(ControlRequest request) {
+        VhostName vhost = request.vhost(0);
+        String id = request.part(1);
+        FederationLinkView link = all(vhost::equals).stream()
+                .filter(each -> each.id().equals(id) && each.node() != null)
+                .findFirst()
+                .orElseThrow(ControlRefusal::notFound);
+        NodeName owner = new NodeName(String.valueOf(link.node()));
+        if (!owner.equals(resources.scope().store().localNode())) {
+            return resources
+                    .cluster()
+                    .forward(
+                            owner,
+                            "POST",
+                            PeerControl.path("federation-links", vhost.value(), id, "restart"),
+                            new byte[0]);
+        }
+        for (Bridges.Running each : bridges().here()) {
+            if (FederationReport.id(each.task()).equals(id)
+                    && Await.result(bridges().restart(each.task()))) {
+                return Answer.done();
+            }
+        }
+        throw ControlRefusal.notFound();
+    }
+}

@@ -1,0 +1,130 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.OnlyCopy;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes a node that is down from the cluster. The caller must accept what is lost by that. */
+public final class ForgetResource {
+    private static final Logger LOG = LoggerFactory.getLogger(ForgetResource.class);
+    private static final int NAMED_MAX = 5;
+
+    private final Resources resources;
+
+    public ForgetResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "nodes/{}/only-copies", request -> answer(OnlyCopy.of(imageWith(request), node(request))))
+                .add("DELETE", "nodes/{}", this::forget)
+                .add(
+                        "GET",
+                        "node/process/members/{}/only-copies",
+                        request -> NodeResource.answered(() -> answer(storedOnlyCopies(request))))
+                .add(
+                        "DELETE",
+                        "node/process/members/{}",
+                        request -> NodeResource.answered(() -> forgetOffline(request)));
+    }
+
+    private static NodeName node(ControlRequest request) {
+        return new NodeName(request.part(0));
+    }
+
+    private ClusterImage imageWith(ControlRequest request) {
+        ClusterImage image = Await.result(resources.writable().store().clusterUpToDate());
+        if (!image.isMember(node(request))) {
+            throw ControlRefusal.notFound();
+        }
+        return image;
+    }
+
+    private Answer forget(ControlRequest request) {
+        NodeName node = node(request);
+        ClusterImage image = imageWith(request);
+        if (image.isLive(node)) {
+            throw ControlRefusal.badRequest("the node is running");
+        }
+        List<OnlyCopy> lost = OnlyCopy.of(image, node);
+        refuseIfAny(node, lost.stream().filter(accepted(request).negate()).toList());
+        MetadataStore store = resources.writable().store();
+        if (image.node(node) == null) {
+            // It has never been up, and only a node with a record can be forgotten. A witness gets no queue meanwhile.
+            Await.outcome(store.propose(new ClusterCommand.NodeUp(node, 0, new UUID(0, 0), true, Set.of())));
+            Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));
+        }
+        Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));
+        LOG.warn("node {} is forgotten", node);
+        lost.forEach(each -> LOG.warn("queue {} has lost what only {} had", each.queue(), node));
+        // The operator may stop the next node at once.
+        Await.result(store.voteEnded(node));
+        return answer(lost);
+    }
+
+    private List<OnlyCopy> storedOnlyCopies(ControlRequest request) {
+        ClusterImage image = resources.node().member().storedMetadata();
+        if (image.node(node(request)) == null) {
+            throw ControlRefusal.notFound();
+        }
+        return OnlyCopy.of(image, node(request));
+    }
+
+    /** The broker is stopped, and the majority is gone. The node is forgotten by a forced start. */
+    private Answer forgetOffline(ControlRequest request) {
+        List<OnlyCopy> lost = storedOnlyCopies(request);
+        refuseIfAny(
+                node(request), lost.stream().filter(accepted(request).negate()).toList());
+        resources.node().member().forgetOffline(node(request));
+        return answer(lost);
+    }
+
+    private static Predicate<OnlyCopy> accepted(ControlRequest request) {
+        return switch (request.query().getOrDefault("lose", "nothing")) {
+            case "nothing" -> each -> false;
+            case "unmirrored" -> each -> each.kind() == OnlyCopy.Kind.UNMIRRORED;
+            case "anything" -> each -> true;
+            default -> throw ControlRefusal.badRequest("'lose' must be nothing, unmirrored or anything");
+        };
+    }
+
+    private static void refuseIfAny(NodeName node, List<OnlyCopy> copies) {
+        if (!copies.isEmpty()) {
+            throw ControlRefusal.badRequest(node
+                    + " is not forgotten, because confirmed messages could go missing from "
+                    + copies.stream().limit(NAMED_MAX).map(OnlyCopy::queue).toList()
+                    + (copies.size() > NAMED_MAX ? " and " + (copies.size() - NAMED_MAX) + " more" : "")
+                    + ". Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node --force "
+                    + node + "'");
+        }
+    }
+
+    private static Answer answer(List<OnlyCopy> copies) {
+        return Answer.of(Map.of(
+                "only_copies",
+                copies.stream()
+                        .map(each -> Map.of(
+                                "vhost",
+                                each.queue().vhost().value(),
+                                "name",
+                                each.queue().value(),
+                                "kind",
+                                each.kind().name().toLowerCase(Locale.ROOT)))
+                        .toList()));
+    }
+}

@@ -1,0 +1,60 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.definition.Terms;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The limits of vhosts and users as values of parameters: a whole number for each name, negative for no limit. Pure. */
+public final class Limits {
+    /** The limits that a vhost may have. */
+    static final Set<String> OF_VHOSTS = Set.of("max-connections", "max-queues");
+
+    /** The limits that a user may have. */
+    public static final Set<String> OF_USERS = Set.of("max-connections", "max-channels");
+
+    private Limits() {}
+
+    /** What is wrong with the limits of a vhost, one sentence for each fault. */
+    static List<String> faults(String parameter, @Nullable Object limits) {
+        if (!parameter.equals("limits")) {
+            return List.of("the limits of a vhost are the parameter 'limits', so '" + parameter + "' has no effect");
+        }
+        if (!(limits instanceof Map<?, ?> map)) {
+            return List.of("limits must be an object such as {\"max-queues\": 100}, and are " + Terms.of(limits));
+        }
+        return faults(OF_VHOSTS, map);
+    }
+
+    /** What is wrong with limits that may have these names. */
+    public static List<String> faults(Set<String> known, Map<?, ?> map) {
+        List<String> faults = new ArrayList<>();
+        new TreeMap<Object, @Nullable Object>(map).forEach((name, value) -> {
+            if (!known.contains(String.valueOf(name))) {
+                faults.add("Unrecognised terms [{" + Terms.of(name) + "," + Terms.of(value) + "}] in limits");
+            } else if (!isLimit(value)) {
+                faults.add(name + " should be a number, actually was " + Terms.of(value));
+            }
+        });
+        return faults;
+    }
+
+    static boolean isLimit(@Nullable Object value) {
+        return value instanceof Integer || value instanceof Long;
+    }
+
+    /** The limits to show. What is higher than an {@code int} is as good as its highest value. */
+    static Map<String, Integer> shown(Map<?, ?> limits) {
+        Map<String, Integer> shown = new TreeMap<>();
+        limits.forEach((name, value) -> {
+            if (value instanceof Number number) {
+                long limit = Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number.longValue()));
+                shown.put(String.valueOf(name), (int) limit);
+            }
+        });
+        return shown;
+    }
+}

@@ -1,0 +1,69 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.view.LoginAttemptsView;
+import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.ControlScope;
+import java.util.List;
+import java.util.function.Function;
+
+/** The login attempts at each node. */
+public final class LoginResource {
+    private final Resources resources;
+
+    public LoginResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "auth/attempts/{}", request -> at(request, "", list(LoginAttempts::protocols)))
+                .add("GET", "auth/attempts/{}/source", request -> at(request, "/source", list(LoginAttempts::sources)))
+                .add("DELETE", "auth/attempts/{}", request -> at(request, "", LoginResource::reset))
+                .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
+                .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
+    }
+
+    private Answer trackSources(boolean isOn) {
+        resources.scope().authenticator().attempts().trackSources(isOn);
+        return Answer.done();
+    }
+
+    private static Function<LoginAttempts, Answer> list(Function<LoginAttempts, List<LoginAttempts.Row>> rows) {
+        return attempts ->
+                Answer.of(rows.apply(attempts).stream().map(LoginResource::view).toList());
+    }
+
+    private static Answer reset(LoginAttempts attempts) {
+        attempts.reset();
+        return Answer.done();
+    }
+
+    /** Answers for this node, or forwards the request to the node that it names. */
+    private Answer at(ControlRequest request, String what, Function<LoginAttempts, Answer> here) {
+        NodeName node = new NodeName(request.part(0));
+        ControlScope scope = resources.scope();
+        if (node.equals(scope.store().localNode())) {
+            return here.apply(scope.authenticator().attempts());
+        }
+        if (!scope.store().cluster().isLive(node)) {
+            throw ControlRefusal.notFound();
+        }
+        String path = PeerControl.path("auth", "attempts", node.value()) + what;
+        return resources.cluster().forward(node, request.method(), path, new byte[0]);
+    }
+
+    private static LoginAttemptsView view(LoginAttempts.Row row) {
+        return new LoginAttemptsView(
+                row.address(),
+                row.user(),
+                row.protocol(),
+                row.succeeded() + row.failed(),
+                row.failed(),
+                row.succeeded());
+    }
+}

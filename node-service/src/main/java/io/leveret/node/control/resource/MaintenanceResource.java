@@ -1,0 +1,167 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.view.MaintenanceView;
+import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Drains and revives nodes, and spreads the leaders of queues. */
+public final class MaintenanceResource {
+    private static final long MEASURE_SECONDS = 2;
+    private static final String OWN = "/node/maintenance";
+    private static final String SYNC = "sync";
+
+    private final Resources resources;
+
+    public MaintenanceResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "node/maintenance", request -> progress(request.flag(SYNC)))
+                .add("PUT", "node/maintenance", this::drain)
+                .add("DELETE", "node/maintenance", request -> setDraining(false))
+                .add("GET", "maintenance", request -> ofAllNodes())
+                .add("GET", "nodes/{}/maintenance", atNode(() -> progress(false)))
+                .add("PUT", "nodes/{}/maintenance", atNode(() -> setDraining(true)))
+                .add("DELETE", "nodes/{}/maintenance", atNode(() -> setDraining(false)))
+                .add("GET", "rebalance/queues", request -> rebalancePlan())
+                .add("POST", "rebalance/queues", this::rebalance);
+    }
+
+    private Answer drain(ControlRequest request) {
+        Answer answer = setDraining(true);
+        if (request.flag(SYNC)) {
+            ControlScope scope = resources.scope();
+            for (QueuePlacement each : scope.store().cluster().placements().values()) {
+                if (each.isLedBy(scope.store().localNode()) && !each.inSync().containsAll(each.mirrors())) {
+                    scope.replicas().synchronise(each.queue());
+                }
+            }
+        }
+        return answer;
+    }
+
+    private Answer setDraining(boolean isDraining) {
+        MetadataStore store = resources.writable().store();
+        Await.outcome(store.propose(new ClusterCommand.SetDraining(store.localNode(), isDraining)));
+        return Answer.done();
+    }
+
+    /** The same as {@code node/maintenance}, for the node that the path names. */
+    private Routes.Handler atNode(Supplier<Answer> here) {
+        return request -> {
+            Delegation nodes = new Delegation(resources.cluster());
+            return nodes.at(nodes.running(request.part(0)), request, OWN, here);
+        };
+    }
+
+    /** By the name of each node that answers soon. */
+    private Answer ofAllNodes() {
+        ClusterView cluster = resources.cluster();
+        Map<String, @Nullable Object> all = new TreeMap<>();
+        cluster.glances(new Delegation(cluster).others(), OWN).forEach((node, told) -> all.put(node.value(), told));
+        all.put(cluster.scope().store().localNode().value(), progress(false).body());
+        return Answer.of(all);
+    }
+
+    /** @param isSynchronising mirrors that are not in sync will be, so that their queues can move */
+    private Answer progress(boolean isSynchronising) {
+        ControlScope scope = resources.scope();
+        ClusterImage image = resources.cluster().image();
+        NodeName self = scope.store().localNode();
+        List<QueuePlacement> led = image.placements().values().stream()
+                .filter(each -> each.isLedBy(self))
+                .toList();
+        List<String> staying = led.stream()
+                .filter(each -> each.mirrors().stream()
+                        .noneMatch(node -> (isSynchronising || each.isInSync(node))
+                                && image.isLive(node)
+                                && !image.isDraining(node)))
+                .map(each -> each.queue().toString())
+                .toList();
+        NodeReport own = Await.result(resources.cluster().local(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
+        return Answer.of(new MaintenanceView(
+                image.isDraining(self),
+                Objects.requireNonNull(own.connections()).size(),
+                led.size() - staying.size(),
+                scope.bridges().leaving(),
+                staying));
+    }
+
+    private Answer rebalancePlan() {
+        return Answer.of(
+                resources.scope().planner().rebalancePlan(resources.cluster().image()));
+    }
+
+    private Answer rebalance(ControlRequest request) {
+        ControlScope scope = resources.writable();
+        BoundedPattern vhosts = pattern(request, "vhost-pattern");
+        BoundedPattern queues = pattern(request, "queue-pattern");
+        String by = request.query().getOrDefault("by", "number");
+        Map<QueueName, Long> weights = new HashMap<>();
+        switch (by) {
+            case "number" -> resources.cluster().image().placements().keySet().forEach(each -> weights.put(each, 1L));
+            case "load" -> weights.putAll(loads());
+            default ->
+                throw ControlRefusal.badRequest("leaders are spread by 'number' or by 'load', not by '" + by + "'");
+        }
+        weights.keySet().removeIf(each -> !vhosts.isIn(each.vhost().value()) || !queues.isIn(each.value()));
+        scope.planner().rebalance(queue -> weights.getOrDefault(queue, 0L));
+        return Answer.done();
+    }
+
+    private static BoundedPattern pattern(ControlRequest request, String name) {
+        try {
+            return BoundedPattern.compile(request.query().getOrDefault(name, ".*"));
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest(name + " is not a regular expression: " + e.getMessage());
+        }
+    }
+
+    /** How many messages enter and leave each queue in the next moments. */
+    private Map<QueueName, Long> loads() {
+        Map<QueueName, Long> before = traffic();
+        Await.result(new CompletableFuture<>().completeOnTimeout(true, MEASURE_SECONDS, TimeUnit.SECONDS));
+        Map<QueueName, Long> loads = traffic();
+        loads.replaceAll((queue, total) -> Math.max(0, total - before.getOrDefault(queue, total)));
+        return loads;
+    }
+
+    private Map<QueueName, Long> traffic() {
+        Map<QueueName, Long> totals = new HashMap<>();
+        for (NodeReport node : resources.cluster().reports(Set.of(Part.QUEUES), ClusterView.Selection.ALL)) {
+            for (QueueReport each : Objects.requireNonNull(node.queues())) {
+                totals.put(
+                        QueueName.of(each.vhost(), each.name()),
+                        each.stats().total(Counter.PUBLISH) + each.stats().total(Counter.DELIVER_GET));
+            }
+        }
+        return totals;
+    }
+}

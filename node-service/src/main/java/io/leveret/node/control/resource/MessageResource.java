@@ -1,0 +1,272 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.FetchRequest;
+import io.leveret.model.control.PublishAnswer;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.model.view.FetchedMessage;
+import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.message.Property;
+import io.leveret.node.broker.queue.PublisherKind;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.Firehose;
+import io.leveret.node.broker.vhost.QueueDeclaration;
+import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.RequestMemory;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.view.JsonProperties;
+import io.leveret.node.runtime.NodeClock;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Publishes and gets single messages. The aliveness test does both. */
+public final class MessageResource {
+    private static final String NOBODY = "";
+    private static final String ALIVENESS_QUEUE = "aliveness-test";
+    private static final String IMPERSONATOR = "impersonator";
+    private static final int COUNT_MAX = 10_000;
+    /** An answer has fewer messages than asked for when they have more bytes, with their headers. */
+    static final int ANSWER_BYTES_MAX = 16 << 20;
+
+    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    /** What a message takes besides its header and payload. */
+    private static final int MESSAGE_OVERHEAD = 500;
+
+    private final Resources resources;
+    private final NodeClock clock;
+    private final AtomicLong serials = PublisherKind.HTTP.serials();
+
+    public MessageResource(Resources resources, NodeClock clock) {
+        this.resources = resources;
+        this.clock = clock;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("POST", "exchanges/{}/{}/publish", this::publish)
+                .add("POST", "queues/{}/{}/get", this::fetch)
+                .add("GET", "aliveness-test/{}", this::aliveness);
+    }
+
+    private Answer publish(ControlRequest request) {
+        ExchangeName exchange = ExchangeResource.name(request);
+        UserRights.RoutingKeys allowed = resources.rights(request).publish(exchange);
+        String routingKey = request.required("routing_key").asString("");
+        if (!ShortString.fits(routingKey)) {
+            throw ControlRefusal.badRequest("routing_key is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
+        allowed.check(routingKey);
+        String payload = request.required("payload").asString("");
+        request.required("properties");
+        JsonNode body = request.json();
+        byte[] header = JsonProperties.toBytes(body.path("properties"));
+        checkUser(request.user(), header);
+        byte[] bytes = bytes(payload, body.path("payload_encoding").asString("string"));
+        Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
+        return Answer.of(publish(request, resources.vhost(exchange.vhost()), message));
+    }
+
+    private void checkUser(@Nullable UserName user, byte[] header) {
+        String claimed = MessageProperties.of(header).text(Property.USER_ID);
+        if (user == null || claimed == null || claimed.equals(user.value())) {
+            return;
+        }
+        UserDefinition definition = resources.scope().store().image().user(user);
+        if (definition == null || !definition.tags().contains(IMPERSONATOR)) {
+            throw asTold(new BrokerException(
+                    BrokerException.Kind.PRECONDITION_FAILED,
+                    "user_id property set to '" + claimed + "' but authenticated user was '" + user + "'"));
+        }
+    }
+
+    private static byte[] bytes(String payload, String encoding) {
+        if (!encoding.equals("base64")) {
+            return payload.getBytes(StandardCharsets.UTF_8);
+        }
+        try {
+            return Base64.getDecoder().decode(payload);
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest(List.of("not_base64", payload));
+        }
+    }
+
+    private PublishAnswer publish(ControlRequest request, VirtualHost vhost, Message message) {
+        Routed routed;
+        try {
+            routed = vhost.route(message);
+        } catch (BrokerException e) {
+            if (e.kind() != BrokerException.Kind.NOT_FOUND) {
+                throw asTold(e);
+            }
+            Await.result(vhost.upToDate());
+            routed = routeAgain(vhost, message);
+        }
+        if (vhost.firehose().isOn()) {
+            vhost.firehose().published(tap(request), routed.message(), routed.queues());
+        }
+        if (routed.queues().isEmpty()) {
+            return new PublishAnswer(false, null);
+        }
+        SingleMessagePublisher publish =
+                new SingleMessagePublisher(resources.scope().executor(), serials.getAndIncrement());
+        return new PublishAnswer(true, Await.result(publish.to(routed)));
+    }
+
+    private Firehose.Tap tap(ControlRequest request) {
+        return new Firehose.Tap(resources.scope().store().localNode().value(), "HTTP API", 0, request.author());
+    }
+
+    private static Routed routeAgain(VirtualHost vhost, Message message) {
+        try {
+            return vhost.route(message);
+        } catch (BrokerException e) {
+            throw asTold(e);
+        }
+    }
+
+    /** The refusal with the reply text that would close a channel. */
+    private static ControlRefusal asTold(BrokerException refusal) {
+        String code = switch (refusal.kind()) {
+            case NOT_FOUND -> "404 NOT_FOUND";
+            case ACCESS_REFUSED -> "403 ACCESS_REFUSED";
+            case RESOURCE_LOCKED -> "405 RESOURCE_LOCKED";
+            case RESOURCE_ERROR -> "506 RESOURCE_ERROR";
+            default -> "406 PRECONDITION_FAILED";
+        };
+        return ControlRefusal.badRequest(code + " - " + refusal.getMessage());
+    }
+
+    private Answer fetch(ControlRequest request) {
+        QueueName queue = QueueResource.name(request);
+        resources.rights(request).readQueue(queue);
+        FetchRequest asked = request.json(FetchRequest.class);
+        if (asked.count() < 0 || asked.count() > COUNT_MAX) {
+            throw ControlRefusal.badRequest("count must be within 0 and " + COUNT_MAX);
+        }
+        QueueHandle handle = Await.result(resources
+                .vhost(queue.vhost())
+                .openQueue(queue.value(), NOBODY)
+                .exceptionallyCompose(fault -> CompletableFuture.failedFuture(asTold(queue, fault))));
+        Integer truncate = asked.truncate();
+        Fetch fetch = new Fetch(
+                resources.scope().executor(),
+                handle,
+                truncate == null ? ANSWER_BYTES_MAX : Math.min(ANSWER_BYTES_MAX, Math.max(0, truncate)),
+                new AnswerRoom(request.memory(), clock));
+        Firehose firehose = resources.vhost(queue.vhost()).firehose();
+        if (firehose.isOn()) {
+            Firehose.Tap tap = tap(request);
+            fetch.traceWith((message, isRedelivered) -> firehose.delivered(tap, message, queue.value(), isRedelivered));
+        }
+        List<Fetch.Fetched> fetched = Await.result(fetch.take(asked.count(), settlement(asked.ackMode())));
+        return Answer.of(fetched.stream().map(each -> view(each, asked)).toList());
+    }
+
+    /** Always takes the first message, if other requests leave memory for it: else nobody could get it. */
+    private static final class AnswerRoom implements Fetch.Room {
+        private final RequestMemory.Share memory;
+        private final NodeClock clock;
+        private final long startNanos;
+        private long bytes;
+
+        AnswerRoom(RequestMemory.Share memory, NodeClock clock) {
+            this.memory = memory;
+            this.clock = clock;
+            this.startNanos = clock.nanoTime();
+        }
+
+        @Override
+        public boolean isFor(long more) {
+            boolean isFirst = bytes == 0;
+            bytes += more + MESSAGE_OVERHEAD;
+            boolean isWithin = bytes <= ANSWER_BYTES_MAX && clock.nanoTime() - startNanos <= ANSWER_NANOS_MAX;
+            return (isFirst || isWithin) && memory.take(more + MESSAGE_OVERHEAD);
+        }
+    }
+
+    private static Throwable asTold(QueueName queue, Throwable fault) {
+        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        if (!(cause instanceof BrokerException refusal)) {
+            return cause;
+        }
+        return refusal.kind() == BrokerException.Kind.NOT_FOUND
+                ? new ControlRefusal(404, "not_found", "NOT_FOUND - no queue " + queue)
+                : asTold(refusal);
+    }
+
+    private static Settlement settlement(String mode) {
+        return switch (mode) {
+            case "ack_requeue_true", "reject_requeue_true" -> Settlement.REQUEUE;
+            case "ack_requeue_false" -> Settlement.ACK;
+            case "reject_requeue_false" -> Settlement.REJECT;
+            default -> throw ControlRefusal.badRequest("unknown ackmode " + mode);
+        };
+    }
+
+    private static FetchedMessage view(Fetch.Fetched fetched, FetchRequest asked) {
+        byte[] shown = fetched.payload();
+        String text = asked.encoding().equals("auto") ? new String(shown, StandardCharsets.UTF_8) : "";
+        boolean isText = asked.encoding().equals("auto") && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), shown);
+        Map<String, Object> properties = JsonProperties.of(fetched.header());
+        return new FetchedMessage(
+                fetched.payloadBytes(),
+                fetched.isRedelivered(),
+                fetched.exchange(),
+                fetched.routingKey(),
+                fetched.remaining(),
+                properties.isEmpty() ? List.of() : properties,
+                isText ? text : Base64.getEncoder().encodeToString(shown),
+                isText ? "string" : "base64");
+    }
+
+    private Answer aliveness(ControlRequest request) {
+        VhostName name = request.vhost(0);
+        if (resources.cluster().image().definitions().vhost(name) == null) {
+            throw ControlRefusal.notFound();
+        }
+        QueueName queue = new QueueName(name, ALIVENESS_QUEUE);
+        UserRights rights = resources.rights(request);
+        rights.declareQueue(queue, Map.of());
+        rights.publish(new ExchangeName(name, "")).check(ALIVENESS_QUEUE);
+        rights.readQueue(queue);
+        String blocked = resources.scope().figures().blockedBy();
+        if (blocked != null) {
+            return new Answer(
+                    503, Map.of("status", "failed", "reason", "publishers are blocked: " + blocked), Map.of());
+        }
+        VirtualHost vhost = resources.vhost(name);
+        Await.result(vhost.declareQueue(
+                new QueueDeclaration(ALIVENESS_QUEUE, false, false, false, false, Map.of()), NOBODY));
+        byte[] body = "test_message".getBytes(StandardCharsets.UTF_8);
+        PublishAnswer published =
+                publish(request, vhost, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
+        QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NOBODY));
+        List<Fetch.Fetched> fetched =
+                Await.result(new Fetch(resources.scope().executor(), handle, 0, bytes -> true).take(1, Settlement.ACK));
+        boolean isAlive = Boolean.TRUE.equals(published.isConfirmed()) && !fetched.isEmpty();
+        return isAlive
+                ? Answer.of(Map.of("status", "ok"))
+                : new Answer(503, Map.of("status", "failed", "reason", "the message did not come back"), Map.of());
+    }
+}

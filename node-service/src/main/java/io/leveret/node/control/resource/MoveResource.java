@@ -1,0 +1,165 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.ShortString;
+import io.leveret.model.control.MoveRequest;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.MoveView;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Moves, dead-letters and requeues the messages of a queue: see docs/operating/management-ui.md. */
+public final class MoveResource {
+    private static final String NOBODY = "";
+    private static final List<String> ACTIONS = List.of(MoveRequest.MOVE, MoveRequest.DEAD_LETTER, MoveRequest.REQUEUE);
+
+    private final Resources resources;
+
+    public MoveResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("POST", "queues/{}/{}/moves", this::start)
+                .add(
+                        "GET",
+                        "queues/{}/{}/moves",
+                        request -> Answer.of(all(request, new Delegation(resources.cluster()))))
+                .add("DELETE", "queues/{}/{}/moves", this::cancel)
+                .add(
+                        "GET",
+                        "node/moves/{}/{}",
+                        request -> Answer.of(resources.scope().moves().from(readable(request))))
+                .add("DELETE", "node/moves/{}/{}", this::cancelHere);
+    }
+
+    private QueueName readable(ControlRequest request) {
+        QueueName name = QueueResource.name(request);
+        resources.rights(request).readQueue(name);
+        return name;
+    }
+
+    private Answer start(ControlRequest request) {
+        QueueName name = readable(request);
+        String action = request.json().path("action").asString("");
+        if (!ACTIONS.contains(action)) {
+            throw ControlRefusal.badRequest("the action must be one of " + ACTIONS + ", and is '" + action + "'");
+        }
+        MoveRequest asked = request.json(MoveRequest.class);
+        // Every reader may send messages to the dead-letter exchange, by rejecting them.
+        if (asked.destination() != null || !action.equals(MoveRequest.DEAD_LETTER)) {
+            resources.rights(request).publish(new ExchangeName(name.vhost(), ""));
+        }
+        Delegation nodes = new Delegation(resources.cluster());
+        QueuePlacement queue = nodes.queue(name);
+        String fault = fault(asked, name, nodes.image());
+        if (fault != null) {
+            throw ControlRefusal.badRequest(fault);
+        }
+        String path = PeerControl.path("queues", request.part(0), request.part(1), "moves");
+        return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked));
+    }
+
+    private static @Nullable String fault(MoveRequest asked, QueueName source, ClusterImage image) {
+        Integer count = asked.count();
+        String destination = asked.destination();
+        if (count != null && count < 1) {
+            return "the count must be 1 or more. Leave it out to move all ready messages";
+        }
+        if (asked.action().equals(MoveRequest.REQUEUE)) {
+            return destination == null
+                    ? null
+                    : "requeue takes no destination, because each dead letter names its queue";
+        }
+        if (destination == null && asked.action().equals(MoveRequest.MOVE)) {
+            return "name the queue that gets the messages as the destination";
+        }
+        if (destination == null) {
+            return isDeadLettering(source, image)
+                    ? null
+                    : "queue " + source + " has no dead-letter exchange. Name a queue as the destination";
+        }
+        if (destination.equals(source.value())) {
+            return "the destination is the queue itself. Name another one";
+        }
+        return !destination.isEmpty()
+                        && ShortString.fits(destination)
+                        && image.placement(new QueueName(source.vhost(), destination)) != null
+                ? null
+                : "there is no queue '" + destination + "' in vhost '" + source.vhost() + "'. Add it first";
+    }
+
+    private static boolean isDeadLettering(QueueName name, ClusterImage image) {
+        QueueDefinition queue = Objects.requireNonNull(image.definitions().queue(name));
+        EffectivePolicy policy = ClusterView.policies(image, name.vhost()).forQueue(queue);
+        return QueueSettings.of(queue.arguments(), policy.definition()).isDeadLettering();
+    }
+
+    private Answer startHere(QueuePlacement queue, MoveRequest asked) {
+        ControlScope scope = resources.scope();
+        VirtualHost vhost = resources.vhost(queue.queue().vhost());
+        QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NOBODY));
+        long ready = Await.result(source.counts()).ready();
+        SerialExecutor loop = Objects.requireNonNullElse(scope.replicas().loop(queue), scope.executor());
+        try {
+            return new Answer(201, scope.moves().start(vhost, source, asked, ready, loop), Map.of());
+        } catch (BrokerException busy) {
+            throw ControlRefusal.badRequest(String.valueOf(busy.getMessage()));
+        }
+    }
+
+    /** Asks every node, because a move stays on its node when the leader moves away. The newest comes first. */
+    private List<MoveView> all(ControlRequest request, Delegation nodes) {
+        QueueName name = nodes.queue(readable(request)).queue();
+        List<MoveView> all = new ArrayList<>(resources.scope().moves().from(name));
+        for (JsonNode told :
+                resources.cluster().glances(nodes.others(), localPath(request)).values()) {
+            told.forEach(each -> all.add(Json.convert(each, MoveView.class)));
+        }
+        all.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
+        return all;
+    }
+
+    private Answer cancel(ControlRequest request) {
+        Delegation nodes = new Delegation(resources.cluster());
+        for (MoveView each : all(request, nodes)) {
+            if (!each.hasEnded()) {
+                nodes.at(new NodeName(each.node()), request, localPath(request), () -> cancelHere(request));
+            }
+        }
+        return Answer.done();
+    }
+
+    private Answer cancelHere(ControlRequest request) {
+        resources.scope().moves().cancel(readable(request));
+        return Answer.done();
+    }
+
+    private static String localPath(ControlRequest request) {
+        return PeerControl.path("node", "moves", request.part(0), request.part(1));
+    }
+}

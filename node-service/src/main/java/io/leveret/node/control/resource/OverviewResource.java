@@ -1,0 +1,185 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.view.CounterSet;
+import io.leveret.model.view.ListenerView;
+import io.leveret.model.view.NodeFigures;
+import io.leveret.model.view.NodeView;
+import io.leveret.model.view.OverviewView;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.NodeLoad;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.Totals;
+import io.leveret.node.metrics.LocalFigures;
+import io.leveret.node.metrics.NodeFacts;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.NodeTotals;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The overview of the cluster, its nodes, and requests that concern the whole cluster. */
+public final class OverviewResource {
+
+    public static final String PRODUCT = "Leveret";
+
+    private final Resources resources;
+
+    public OverviewResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "overview", this::overview)
+                .add("GET", "nodes", request -> Answer.of(nodes(request)))
+                .add("GET", "nodes/{}", this::node);
+    }
+
+    private Answer overview(ControlRequest request) {
+        return Answer.of(overview(
+                request.flag("disable_stats"),
+                ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE),
+                Selection.ALL.withSamples(request)));
+    }
+
+    private OverviewView overview(boolean isPlain, Set<Part> parts, Selection selection) {
+        ClusterView cluster = resources.cluster();
+        ControlScope scope = cluster.scope();
+        ClusterImage image = cluster.image();
+        List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, selection);
+        NodeTotals totals = Totals.sum(reports);
+        return new OverviewView(
+                NodeFacts.COMPATIBLE_VERSION,
+                "basic",
+                Map.of(
+                        "global",
+                        List.of(600, 3600, 28800, 86400),
+                        "basic",
+                        List.of(600, 3600),
+                        "detailed",
+                        List.of(600)),
+                LocalFigures.EXCHANGE_TYPES,
+                scope.version(),
+                PRODUCT,
+                NodeFacts.COMPATIBLE_VERSION,
+                ParameterResource.clusterName(image.definitions()),
+                Runtime.version().toString(),
+                "Java " + Runtime.version(),
+                false,
+                false,
+                totals.stats(),
+                churn(reports),
+                totals.queues(),
+                new OverviewView.ObjectTotals(
+                        totals.connections(),
+                        totals.channels(),
+                        image.definitions().vhosts().keySet().stream()
+                                .mapToInt(vhost ->
+                                        image.definitions().exchanges(vhost).size())
+                                .sum(),
+                        image.placements().size(),
+                        totals.consumers()),
+                0,
+                scope.store().localNode().value(),
+                isPlain ? List.of() : listeners(cluster, image),
+                List.of());
+    }
+
+    static <T> List<T> all(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> part) {
+        List<T> list = new ArrayList<>();
+        for (NodeReport report : reports) {
+            List<T> some = part.apply(report);
+            if (some != null) {
+                list.addAll(some);
+            }
+        }
+        return list;
+    }
+
+    private static @Nullable CounterSet churn(List<NodeReport> reports) {
+        CounterSet sum = null;
+        for (NodeReport report : reports) {
+            CounterSet each = report.churn();
+            if (each != null) {
+                sum = sum == null ? each : sum.plus(each);
+            }
+        }
+        return sum;
+    }
+
+    /** The listeners of the nodes that answer. */
+    public static List<ListenerView> listeners(ClusterView cluster, ClusterImage image) {
+        List<ListenerView> list = new ArrayList<>(cluster.scope().listeners().open());
+        NodeName self = cluster.scope().store().localNode();
+        List<NodeName> others = image.nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(ClusterNode::name)
+                .filter(node -> !node.equals(self))
+                .toList();
+        cluster.glances(others, "/node/listeners")
+                .values()
+                .forEach(told -> told.forEach(each -> list.add(Json.convert(each, ListenerView.class))));
+        return list;
+    }
+
+    private List<NodeView> nodes(ControlRequest request) {
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        Map<String, NodeReport> reports = new HashMap<>();
+        cluster.reports(Set.of(Part.NODE, Part.SET_ASIDE), Selection.ALL.withSamples(request))
+                .forEach(report -> reports.put(report.node(), report));
+        List<NodeView> list = new ArrayList<>();
+        for (ClusterNode node : image.nodes().values()) {
+            list.add(view(node, reports.get(node.name().value()), image.load(node.name())));
+        }
+        return list;
+    }
+
+    private NodeView view(ClusterNode node, @Nullable NodeReport report, NodeLoad load) {
+        ControlScope scope = resources.scope();
+        boolean isSelf = node.name().equals(scope.store().localNode());
+        NodeFigures figures = report == null ? null : report.figures();
+        return new NodeView(
+                node.name().value(),
+                "disc",
+                node.isLive() && (isSelf || report != null),
+                List.of(),
+                figures,
+                node.isWitness() ? "witness" : "broker",
+                report == null ? null : report.version(),
+                node.name().equals(scope.store().raftLeader()),
+                report != null && report.isPaused(),
+                load.leaders(),
+                load.replicas() - load.leaders(),
+                report == null ? null : counters(report),
+                report == null ? null : report.memory(),
+                scope.store().cluster().isDraining(node.name()),
+                isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside());
+    }
+
+    private static @Nullable CounterSet counters(NodeReport report) {
+        CounterSet process = report.counters();
+        CounterSet churn = report.churn();
+        return process == null || churn == null ? churn : process.plus(churn);
+    }
+
+    private Answer node(ControlRequest request) {
+        return Answer.of(nodes(request).stream()
+                .filter(node -> node.name().equals(request.part(0)))
+                .findFirst()
+                .orElseThrow(ControlRefusal::notFound));
+    }
+}

@@ -1,0 +1,189 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.view.GlobalParameterView;
+import io.leveret.model.view.NamedView;
+import io.leveret.model.view.ParameterView;
+import io.leveret.node.bridge.federation.UpstreamReader;
+import io.leveret.node.bridge.migration.Migration;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.VhostSettings;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The parameters of vhosts and of the cluster, and the name of the cluster. */
+public final class ParameterResource {
+    public static final Set<String> COMPONENTS =
+            Set.of(ShovelReader.COMPONENT, UpstreamReader.UPSTREAM, UpstreamReader.SET, "vhost-limits");
+    private static final String DEFAULT_CLUSTER_NAME = "leveret";
+
+    private final Resources resources;
+    private final ShovelList shovels;
+
+    public ParameterResource(Resources resources) {
+        this.resources = resources;
+        this.shovels = new ShovelList(resources);
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "parameters", request -> Answer.of(all(image(), each -> true)))
+                .add("GET", "parameters/{}", this::ofComponent)
+                .add("GET", "parameters/{}/{}", this::ofVhost)
+                .add("GET", "parameters/{}/{}/{}", this::one)
+                .add("PUT", "parameters/{}/{}/{}", this::put)
+                .add("DELETE", "parameters/{}/{}/{}", this::delete)
+                .add("GET", "global-parameters", request -> Answer.of(globals(image())))
+                .add("GET", "global-parameters/{}", this::global)
+                .add("PUT", "global-parameters/{}", this::putGlobal)
+                .add("DELETE", "global-parameters/{}", this::deleteGlobal)
+                .add("GET", "cluster-name", request -> Answer.of(new NamedView(clusterName(image()))))
+                .add("PUT", "cluster-name", this::putClusterName);
+    }
+
+    private DefinitionsImage image() {
+        return resources.cluster().image().definitions();
+    }
+
+    static String clusterName(DefinitionsImage image) {
+        return String.valueOf(
+                image.globalParameters().getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
+    }
+
+    static List<ParameterView> all(DefinitionsImage image, Predicate<ParameterDefinition> which) {
+        return image.vhosts().keySet().stream()
+                .flatMap(vhost -> image.parameters(vhost).stream())
+                .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
+                .filter(which)
+                .map(each -> new ParameterView(each.value(), each.vhost().value(), each.component(), each.name()))
+                .toList();
+    }
+
+    public static List<GlobalParameterView> globals(DefinitionsImage image) {
+        return image.globalParameters().entrySet().stream()
+                .filter(entry -> !isHidden(entry.getKey()))
+                .map(entry -> new GlobalParameterView(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+
+    /** A migration has passwords of the other cluster. Only nodes may set feature flags. */
+    public static boolean isHidden(String global) {
+        return global.equals(Migration.PARAMETER) || FeatureFlags.owns(global);
+    }
+
+    private String shownGlobal(ControlRequest request) {
+        if (isHidden(request.part(0))) {
+            throw ControlRefusal.notFound();
+        }
+        return request.part(0);
+    }
+
+    private Answer ofComponent(ControlRequest request) {
+        return Answer.of(all(image(), each -> each.component().equals(request.part(0))));
+    }
+
+    private Answer ofVhost(ControlRequest request) {
+        VhostName vhost = request.vhost(1);
+        DefinitionsImage image = resources.imageWith(vhost).definitions();
+        return Answer.of(all(
+                image,
+                each -> each.component().equals(request.part(0)) && each.vhost().equals(vhost)));
+    }
+
+    private Answer one(ControlRequest request) {
+        ParameterDefinition found = image().parameter(request.vhost(1), request.part(0), request.part(2));
+        if (found == null) {
+            throw ControlRefusal.notFound();
+        }
+        return Answer.of(new ParameterView(found.value(), found.vhost().value(), found.component(), found.name()));
+    }
+
+    private Answer put(ControlRequest request) {
+        JsonNode value = request.required("value");
+        VhostName vhost = request.vhost(1);
+        if (image().vhost(vhost) == null) {
+            throw ControlRefusal.noVhost();
+        }
+        refuseIfStatic(vhost, request.part(0), request.part(2));
+        return resources.put(
+                request,
+                new DefinitionChange.PutParameter(
+                        definition(vhost, request.part(0), request.part(2), value, request.user())));
+    }
+
+    /** A definitions file may bring a dynamic shovel with the name of a static one. That one can be changed. */
+    private void refuseIfStatic(VhostName vhost, String component, String name) {
+        if (component.equals(ShovelReader.COMPONENT) && image().parameter(vhost, component, name) == null) {
+            shovels.refuseIfStatic(vhost, name);
+        }
+    }
+
+    /** A valid parameter of a known component. @param creator null for the operator */
+    public static ParameterDefinition definition(
+            VhostName vhost, String component, String name, JsonNode value, @Nullable UserName creator) {
+        if (!COMPONENTS.contains(component)) {
+            throw ControlRefusal.badRequest("Validation failed\n\ncomponent " + component + " not found\n");
+        }
+        ShortString.checked("parameter name", name);
+        Object given = Json.value(value);
+        if (given == null) {
+            throw ControlRefusal.badRequest("Validation failed\n\nthe value must not be null\n");
+        }
+        ParameterDefinition definition = new ParameterDefinition(vhost, component, name, given, creator);
+        List<String> faults = switch (component) {
+            case ShovelReader.COMPONENT -> ShovelReader.faults(definition);
+            case UpstreamReader.UPSTREAM, UpstreamReader.SET -> UpstreamReader.faults(definition);
+            default -> Limits.faults(name, given);
+        };
+        if (!faults.isEmpty()) {
+            throw ControlRefusal.badRequest("Validation failed\n\n" + String.join("\n", faults) + "\n");
+        }
+        return definition;
+    }
+
+    private Answer delete(ControlRequest request) {
+        refuseIfStatic(request.vhost(1), request.part(0), request.part(2));
+        return resources.put(
+                request, new DefinitionChange.DeleteParameter(request.vhost(1), request.part(0), request.part(2)));
+    }
+
+    private Answer global(ControlRequest request) {
+        Object value = image().globalParameters().get(shownGlobal(request));
+        if (value == null) {
+            throw ControlRefusal.notFound();
+        }
+        return Answer.of(new GlobalParameterView(request.part(0), value));
+    }
+
+    private Answer putGlobal(ControlRequest request) {
+        ShortString.checked("parameter name", request.part(0));
+        Object value = Json.value(request.required("value"));
+        return resources.put(
+                request,
+                new DefinitionChange.PutGlobalParameter(shownGlobal(request), Objects.requireNonNullElse(value, "")));
+    }
+
+    private Answer deleteGlobal(ControlRequest request) {
+        return resources.put(request, new DefinitionChange.DeleteGlobalParameter(shownGlobal(request)));
+    }
+
+    private Answer putClusterName(ControlRequest request) {
+        String name = request.required("name").asString("");
+        resources.change(request, new DefinitionChange.PutGlobalParameter(DefinitionsImage.CLUSTER_NAME, name));
+        return Answer.done();
+    }
+}

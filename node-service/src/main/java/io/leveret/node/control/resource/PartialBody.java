@@ -1,0 +1,67 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.node.amqp.server.ServerLimits;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the parts in which a restore sends a large body. A part that does not continue the body is ignored: the sender sees
+ * that its message was not restored, and begins it again. Any thread. Bound: one body, until its sender is silent for a
+ * while.
+ */
+final class PartialBody {
+    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** The journal and the links to mirrors need room for it, too. */
+    private static final int BODIES_IN_HEAP = 4;
+
+    /** The message with this number in a restore into a queue. */
+    record Owner(long incarnation, long restore, long number) {}
+
+    private @Nullable Owner owner;
+    private ByteBuffer body = ByteBuffer.allocate(0);
+    private long parts;
+
+    /** @return the whole body after its last part, else null */
+    synchronized byte @Nullable [] add(Owner of, BackupMessage.Part part, byte[] bytes, SerialExecutor timers) {
+        check(part, bytes.length);
+        if (part.offset() == 0) {
+            forget(parts);
+            body = ByteBuffer.allocate(part.size());
+            owner = of;
+        }
+        if (!of.equals(owner) || part.size() != body.capacity() || part.offset() > body.position()) {
+            return null;
+        }
+        long added = ++parts;
+        byte[] whole = body.position(part.offset()).put(bytes).hasRemaining() ? null : body.array();
+        if (whole == null) {
+            timers.execute(() -> timers.schedule(() -> forget(added), KEPT_NANOS));
+        } else {
+            forget(added);
+        }
+        return whole;
+    }
+
+    private static void check(BackupMessage.Part part, int bytes) {
+        if (part.offset() < 0 || (long) part.offset() + bytes > part.size()) {
+            throw ControlRefusal.badRequest("a part of a message lies outside its body");
+        }
+        long most =
+                Math.min(ServerLimits.MESSAGE_BYTES_MOST, Runtime.getRuntime().maxMemory() / BODIES_IN_HEAP);
+        if (part.size() > most) {
+            throw ControlRefusal.badRequest("it has a message of " + part.size() + " bytes, and its leader takes "
+                    + most + ": a quarter of the heap, and 128 MiB at most. Raise -Xmx in LEVERET_JAVA_OPTS");
+        }
+    }
+
+    /** Frees the memory, unless a part has come after this one. */
+    private synchronized void forget(long lastPart) {
+        if (parts == lastPart) {
+            owner = null;
+            body = ByteBuffer.allocate(0);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.PermissionDefinition;
+import io.leveret.model.definition.PolicyValidation;
+import io.leveret.model.definition.TopicPermissionDefinition;
+import io.leveret.model.view.PermissionView;
+import io.leveret.model.view.TopicPermissionView;
+import io.leveret.node.broker.auth.TopicPattern;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Permissions and topic permissions. */
+public final class PermissionResource {
+    private final Resources resources;
+
+    public PermissionResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "permissions", request -> Answer.of(all(image())))
+                .add("GET", "permissions/{}/{}", this::one)
+                .add("PUT", "permissions/{}/{}", this::put)
+                .add("DELETE", "permissions/{}/{}", this::delete)
+                .add("GET", "vhosts/{}/permissions", this::ofVhost)
+                .add("GET", "users/{}/permissions", this::ofUser)
+                .add("GET", "topic-permissions", request -> Answer.of(allTopics(image())))
+                .add("GET", "topic-permissions/{}/{}", this::topicsOf)
+                .add("PUT", "topic-permissions/{}/{}", this::putTopic)
+                .add("DELETE", "topic-permissions/{}/{}", this::deleteTopics)
+                .add("DELETE", "topic-permissions/{}/{}/{}", this::deleteTopic)
+                .add("GET", "vhosts/{}/topic-permissions", this::topicsOfVhost)
+                .add("GET", "users/{}/topic-permissions", this::topicsOfUser);
+    }
+
+    private DefinitionsImage image() {
+        return resources.cluster().image().definitions();
+    }
+
+    public static List<PermissionView> all(DefinitionsImage image) {
+        return image.vhosts().keySet().stream()
+                .flatMap(vhost -> image.permissions(vhost).stream())
+                .map(PermissionResource::view)
+                .toList();
+    }
+
+    public static List<TopicPermissionView> allTopics(DefinitionsImage image) {
+        return image.vhosts().keySet().stream()
+                .flatMap(vhost -> image.topicPermissions(vhost).stream())
+                .map(PermissionResource::view)
+                .toList();
+    }
+
+    private static PermissionView view(PermissionDefinition each) {
+        return new PermissionView(
+                each.user().value(), each.vhost().value(), each.configure(), each.write(), each.read());
+    }
+
+    private static TopicPermissionView view(TopicPermissionDefinition each) {
+        return new TopicPermissionView(
+                each.user().value(), each.vhost().value(), each.exchange(), each.write(), each.read());
+    }
+
+    private Answer one(ControlRequest request) {
+        PermissionDefinition found = image().permission(UserResource.name(request.part(1)), request.vhost(0));
+        if (found == null) {
+            throw ControlRefusal.notFound();
+        }
+        return Answer.of(view(found));
+    }
+
+    private Answer ofVhost(ControlRequest request) {
+        DefinitionsImage image = resources.imageWith(request.vhost(0)).definitions();
+        return Answer.of(image.permissions(request.vhost(0)).stream()
+                .map(PermissionResource::view)
+                .toList());
+    }
+
+    private UserName knownUser(ControlRequest request, DefinitionsImage image) {
+        UserName user = UserResource.name(request.part(0));
+        if (image.user(user) == null) {
+            throw ControlRefusal.notFound();
+        }
+        return user;
+    }
+
+    private Answer ofUser(ControlRequest request) {
+        DefinitionsImage image = image();
+        String user = knownUser(request, image).value();
+        return Answer.of(
+                all(image).stream().filter(each -> each.user().equals(user)).toList());
+    }
+
+    private void checkBoth(VhostName vhost, UserName user) {
+        DefinitionsImage image = image();
+        if (image.vhost(vhost) == null || image.user(user) == null) {
+            throw ControlRefusal.badRequest("vhost_or_user_not_found");
+        }
+    }
+
+    private static String pattern(ControlRequest request, String member) {
+        return checked(member, request.required(member).asString(""), UnaryOperator.identity());
+    }
+
+    /**
+     * The pattern, if it is a regular expression that a node can match. Otherwise the request is refused.
+     *
+     * @param member what the pattern is for: configure, write or read
+     * @param expanded replaces the variables in a pattern, to check the resulting expression
+     */
+    public static String checked(String member, String pattern, UnaryOperator<String> expanded) {
+        PolicyValidation.checkPattern(expanded.apply(pattern)).ifPresent(fault -> {
+            throw ControlRefusal.badRequest(
+                    fault.replace("pattern should be", member + " '" + pattern + "' should be a"));
+        });
+        return pattern;
+    }
+
+    private Answer put(ControlRequest request) {
+        UserName user = UserResource.name(request.part(1));
+        PermissionDefinition permission = new PermissionDefinition(
+                user,
+                request.vhost(0),
+                pattern(request, "configure"),
+                pattern(request, "write"),
+                pattern(request, "read"));
+        checkBoth(request.vhost(0), user);
+        return resources.put(request, new DefinitionChange.PutPermission(permission));
+    }
+
+    private Answer delete(ControlRequest request) {
+        UserName user = UserResource.name(request.part(1));
+        if (image().permission(user, request.vhost(0)) == null) {
+            throw ControlRefusal.notFound();
+        }
+        return resources.put(request, new DefinitionChange.DeletePermission(user, request.vhost(0)));
+    }
+
+    private Answer topicsOf(ControlRequest request) {
+        List<TopicPermissionView> found = image().topicPermissions(request.vhost(0)).stream()
+                .filter(each -> each.user().value().equals(request.part(1)))
+                .map(PermissionResource::view)
+                .toList();
+        if (found.isEmpty()) {
+            throw ControlRefusal.notFound();
+        }
+        return Answer.of(found);
+    }
+
+    private Answer topicsOfVhost(ControlRequest request) {
+        DefinitionsImage image = resources.imageWith(request.vhost(0)).definitions();
+        return Answer.of(image.topicPermissions(request.vhost(0)).stream()
+                .map(PermissionResource::view)
+                .toList());
+    }
+
+    private Answer topicsOfUser(ControlRequest request) {
+        DefinitionsImage image = image();
+        String user = knownUser(request, image).value();
+        return Answer.of(allTopics(image).stream()
+                .filter(each -> each.user().equals(user))
+                .toList());
+    }
+
+    private Answer putTopic(ControlRequest request) {
+        UserName user = UserResource.name(request.part(1));
+        UnaryOperator<String> expanded = pattern -> TopicPattern.expand(pattern, user, request.vhost(0));
+        TopicPermissionDefinition permission = new TopicPermissionDefinition(
+                user,
+                request.vhost(0),
+                ShortString.checked(
+                        "exchange name", request.required("exchange").asString("")),
+                checked("write", request.required("write").asString(""), expanded),
+                checked("read", request.required("read").asString(""), expanded));
+        checkBoth(request.vhost(0), user);
+        return resources.put(request, new DefinitionChange.PutTopicPermission(permission));
+    }
+
+    private Answer deleteTopics(ControlRequest request) {
+        topicsOf(request);
+        return resources.put(
+                request,
+                new DefinitionChange.DeleteTopicPermission(UserResource.name(request.part(1)), request.vhost(0), null));
+    }
+
+    private Answer deleteTopic(ControlRequest request) {
+        return resources.put(
+                request,
+                new DefinitionChange.DeleteTopicPermission(
+                        UserResource.name(request.part(1)), request.vhost(0), request.part(2)));
+    }
+}

@@ -1,0 +1,147 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.control.QueueNames;
+import io.leveret.model.control.QueueValues;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.control.view.ClusterView;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.QueueGroups;
+import io.leveret.node.control.view.QueueViews;
+import io.leveret.node.control.view.SyncProgress;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueReport;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The list of queues in three small parts, from which an admin makes any page of it: all names in groups, one figure
+ * to sort by, and the rows that the page shows. See docs/operating/management-ui.md.
+ */
+public final class QueueListResource {
+    private final Resources resources;
+
+    public QueueListResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "queue-list/groups", request -> groups())
+                .add("GET", "queue-list/values/{}", request -> Answer.of(values(resources.cluster(), measure(request))))
+                .add("POST", "queue-list/rows", this::rows)
+                .add(
+                        "POST",
+                        "node/queue-list/values/{}",
+                        request -> Answer.of(Await.result(ownValues(resources.cluster(), measure(request)))))
+                .add(
+                        "POST",
+                        "node/queue-list/rows",
+                        request -> Answer.of(Await.result(ownReport(resources.cluster(), names(request)))));
+    }
+
+    private Answer groups() {
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        List<NodeReport> faults = reports(cluster, new QueueNames(Map.of()));
+        return Answer.of(
+                QueueGroups.of(image, new QueueViews(image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
+    }
+
+    private Answer rows(ControlRequest request) {
+        QueueNames names = names(request);
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        QueueViews views = new QueueViews(image, reports(cluster, names));
+        List<QueuePlacement> placements = placements(image, names);
+        Map<QueueName, Map<NodeName, MirrorProgress>> progress =
+                placements.stream().anyMatch(each -> SyncProgress.isBehind(image, each))
+                        ? SyncProgress.of(cluster, image, Selection.ALL)
+                        : Map.of();
+        return Answer.of(placements.stream()
+                .map(placement -> image.definitions().queue(placement.queue()))
+                .filter(Objects::nonNull)
+                .map(queue -> views.view(queue, progress.getOrDefault(queue.name(), Map.of())))
+                .toList());
+    }
+
+    private static QueueNames names(ControlRequest request) {
+        request.required("names");
+        return request.json(QueueNames.class);
+    }
+
+    private static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
+        return cluster.answers(
+                ownReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class, whole -> whole);
+    }
+
+    private static CompletableFuture<NodeReport> ownReport(ClusterView cluster, QueueNames names) {
+        return cluster.local(placements(cluster.scope().store().cluster(), names));
+    }
+
+    /** Queues that do not exist are left out. */
+    private static List<QueuePlacement> placements(ClusterImage image, QueueNames names) {
+        try {
+            return names.names().entrySet().stream()
+                    .flatMap(vhost -> vhost.getValue().stream().map(name -> QueueName.of(vhost.getKey(), name)))
+                    .map(queue -> image.placement(queue))
+                    .filter(Objects::nonNull)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static QueueMeasure measure(ControlRequest request) {
+        return Arrays.stream(QueueMeasure.values())
+                .filter(each -> each.word().equals(request.part(0)))
+                .findFirst()
+                .orElseThrow(ControlRefusal::notFound);
+    }
+
+    /** One figure of all queues, from recent readings. */
+    static QueueValues values(ClusterView cluster, QueueMeasure measure) {
+        Map<String, Map<String, Double>> all = new HashMap<>();
+        Set<String> nodes = new HashSet<>();
+        String path = "/node/queue-list/values/" + measure.word();
+        for (QueueValues node : cluster.answers(
+                ownValues(cluster, measure), path, Map.of(), QueueValues.class, whole -> valuesIn(whole, measure))) {
+            nodes.addAll(node.nodes());
+            node.values()
+                    .forEach((vhost, values) ->
+                            all.computeIfAbsent(vhost, first -> new HashMap<>()).putAll(values));
+        }
+        return new QueueValues(all, nodes);
+    }
+
+    private static CompletableFuture<QueueValues> ownValues(ClusterView cluster, QueueMeasure measure) {
+        return cluster.local(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
+                .thenApply(report -> valuesIn(report, measure));
+    }
+
+    private static QueueValues valuesIn(NodeReport report, QueueMeasure measure) {
+        Map<String, Map<String, Double>> values = new HashMap<>();
+        for (QueueReport queue : Objects.requireNonNull(report.queues())) {
+            double value = measure.of(queue.figures(), queue.stats());
+            if (value != 0) {
+                values.computeIfAbsent(queue.vhost(), first -> new HashMap<>()).put(queue.name(), value);
+            }
+        }
+        return new QueueValues(values, Set.of(report.node()));
+    }
+}

@@ -1,0 +1,127 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.control.scope.Greetings;
+import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.control.view.ClusterView;
+import java.util.List;
+
+/** The parts that all resources share: the running broker, and methods to change definitions. */
+public final class Resources {
+    /** leveretctl recognises by this text that the process runs and its broker does not. */
+    static final String STOPPED = "the broker on this node is stopped";
+
+    private final NodeControl node;
+    private final PeerControl peers;
+
+    public Resources(NodeControl node, PeerControl peers) {
+        this.node = node;
+        this.peers = peers;
+    }
+
+    Greetings greetings() {
+        return new Greetings(peers);
+    }
+
+    PeerControl peers() {
+        return peers;
+    }
+
+    NodeControl node() {
+        return node;
+    }
+
+    /** The running broker. The request is refused as unavailable when there is none. */
+    public ControlScope scope() {
+        ControlScope scope = node.scope();
+        if (scope == null) {
+            throw ControlRefusal.unavailable(STOPPED);
+        }
+        return scope;
+    }
+
+    /** What the request's user may do with queues and exchanges. */
+    UserRights rights(ControlRequest request) {
+        return new UserRights(scope().permissions(), request.user());
+    }
+
+    public ClusterView cluster() {
+        return new ClusterView(scope(), peers);
+    }
+
+    /**
+     * Makes a change for the request's user. Without a majority it is refused before it starts, so the client may ask
+     * another node.
+     */
+    Outcome change(ControlRequest request, DefinitionChange change) {
+        return Await.outcome(writable().store().submit(change, request.author()));
+    }
+
+    /** Makes a change that the broker itself needs, not the user. */
+    public Outcome change(DefinitionChange change) {
+        return Await.outcome(writable().store().submit(change));
+    }
+
+    /** Makes a change for the request's user, answered as created or changed. */
+    Answer put(ControlRequest request, DefinitionChange change) {
+        return Answer.createdOrDone(change(request, change).kind() == Outcome.Kind.CREATED);
+    }
+
+    public ControlScope writable() {
+        ControlScope scope = scope();
+        if (!scope.store().hasMajority()) {
+            throw ControlRefusal.unavailable("this node has no majority of the cluster with it");
+        }
+        return scope;
+    }
+
+    public VirtualHost vhost(VhostName name) {
+        VirtualHost vhost = Await.result(writable().vhosts().lookUp(name));
+        if (vhost == null) {
+            throw ControlRefusal.noVhost();
+        }
+        return vhost;
+    }
+
+    /** The vhost, to declare and delete for the request's user. */
+    VirtualHost vhost(ControlRequest request, VhostName name) {
+        return vhost(name).by(request.author());
+    }
+
+    /** The image, if it contains the vhost. Otherwise the request is refused. */
+    ClusterImage imageWith(VhostName vhost) {
+        ClusterImage image = cluster().image();
+        if (image.definitions().vhost(vhost) == null) {
+            throw ControlRefusal.notFound();
+        }
+        return image;
+    }
+
+    /** Returns when the flag is on. Refuses the request while a member is too old for it. */
+    void require(Feature feature) {
+        if (new FeatureFlags(scope().store().cluster()).isEnabled(feature)) {
+            return;
+        }
+        List<NodeName> lacking = new FeatureFlags(cluster().image()).lacking(feature);
+        if (!lacking.isEmpty()) {
+            throw ControlRefusal.badRequest(
+                    "the feature flag " + feature.flag() + " is off, because " + lacking
+                            + " have not started with a release that knows it. Upgrade or forget them, and it switches on by itself");
+        }
+        change(FeatureFlags.enabling(feature.flag()));
+    }
+}

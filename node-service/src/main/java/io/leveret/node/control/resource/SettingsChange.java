@@ -1,0 +1,79 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The harm that another effective policy may do to one queue. It compares the settings that the leader would work with,
+ * so the queue's arguments count, too. Pure.
+ */
+record SettingsChange(
+        QueueSettings old,
+        QueueSettings next,
+        @Nullable MirroringPolicy oldMirroring,
+        @Nullable MirroringPolicy nextMirroring) {
+
+    static SettingsChange of(QueueDefinition queue, EffectivePolicy old, EffectivePolicy next) {
+        return new SettingsChange(
+                QueueSettings.of(queue.arguments(), old.definition()),
+                QueueSettings.of(queue.arguments(), next.definition()),
+                old.mirroring(),
+                next.mirroring());
+    }
+
+    /** Whether a lower limit may remove messages from a queue that holds so much. */
+    boolean cuts(long messages, long bytes) {
+        return messages > 0
+                && (expiresSooner()
+                        || next.messageTtlMillis() < old.messageTtlMillis()
+                        || next.returnsMax() < old.returnsMax()
+                        || next.lengthMax() < Math.min(old.lengthMax(), messages)
+                        || next.lengthBytesMax() < Math.min(old.lengthBytesMax(), bytes));
+    }
+
+    /** Whether the full queue would drop confirmed messages, where it refused new ones before. */
+    boolean beginsToDrop() {
+        return old.overflow() != QueueSettings.Overflow.DROP_HEAD
+                && next.overflow() == QueueSettings.Overflow.DROP_HEAD
+                && !next.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED);
+    }
+
+    boolean expiresSooner() {
+        return next.expiresMillis() < old.expiresMillis();
+    }
+
+    boolean losesDeadLetters() {
+        return (old.isDeadLettering() && !next.isDeadLettering()) || (old.isAtLeastOnce() && !next.isAtLeastOnce());
+    }
+
+    /** The end of mirroring does not count, because the preview shows it as dropped mirrors. */
+    boolean weakensMirroring() {
+        return oldMirroring != null
+                && nextMirroring != null
+                && (nextMirroring.minInSync() < oldMirroring.minInSync()
+                        || (nextMirroring.isPromotedOnFailure() && !oldMirroring.isPromotedOnFailure())
+                        || (nextMirroring.isPromotedOnShutdown() && !oldMirroring.isPromotedOnShutdown()));
+    }
+
+    /**
+     * Whether a queue that confirms publishes now would nack them, for good or until its mirrors are synchronised.
+     *
+     * @param target the nodes that would hold it
+     * @param isEmpty whether new mirrors are in sync at once
+     */
+    boolean blocks(QueuePlacement queue, List<NodeName> target, boolean isEmpty) {
+        long inSync =
+                target.stream().filter(node -> isEmpty || queue.isInSync(node)).count();
+        return queue.inSync().size() >= inSyncMin(oldMirroring) && Math.max(1, inSync) < inSyncMin(nextMirroring);
+    }
+
+    private static int inSyncMin(@Nullable MirroringPolicy mirroring) {
+        return mirroring == null ? 1 : mirroring.minInSync();
+    }
+}

@@ -1,0 +1,123 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.view.ShovelView;
+import io.leveret.node.bridge.shovel.ShovelDefinition;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.bridge.shovel.ShovelReport;
+import io.leveret.node.bridge.shovel.StaticShovels;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.scope.ControlScope;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The shovels of the cluster: dynamic ones from parameters, and static ones from the configurations of nodes. */
+final class ShovelList {
+    private final Resources resources;
+
+    ShovelList(Resources resources) {
+        this.resources = resources;
+    }
+
+    private record Key(String vhost, String name) implements Comparable<Key> {
+        static Key of(ShovelView view) {
+            return new Key(view.vhost(), view.name());
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            int byVhost = vhost.compareTo(other.vhost);
+            return byVhost == 0 ? name.compareTo(other.name) : byVhost;
+        }
+    }
+
+    /** The shovels that this node runs, and its static ones. */
+    List<ShovelView> here() {
+        ControlScope scope = resources.scope();
+        String self = scope.store().localNode().value();
+        List<ShovelView> running = scope.bridges().here().stream()
+                .filter(each -> each.plan() instanceof ShovelDefinition)
+                .map(each ->
+                        new ShovelReport((ShovelDefinition) each.plan(), each.progress()).view(self, each.atMillis()))
+                .toList();
+        // A static shovel that runs here is in the list twice. The first entry counts.
+        return Stream.concat(
+                        running.stream(), scope.staticShovels().stream().map(each -> ShovelReport.idle(each, self)))
+                .toList();
+    }
+
+    /** The shovels of some vhosts: those that run, and those that no node runs or whose node does not answer. */
+    List<ShovelView> all(Predicate<VhostName> which) {
+        ClusterImage image = resources.cluster().image();
+        Map<Key, ShovelView> dynamic = new HashMap<>();
+        Map<Key, ShovelView> fixed = new TreeMap<>();
+        for (ShovelView each : ofAllNodes(image)) {
+            (each.definedIn() == null ? dynamic : fixed)
+                    .merge(Key.of(each), each, (first, second) -> first.node() == null ? second : first);
+        }
+        List<ShovelView> shovels = new ArrayList<>();
+        image.definitions().vhosts().keySet().stream()
+                .filter(which)
+                .flatMap(vhost -> image.definitions().parameters(vhost).stream())
+                .filter(each -> each.component().equals(ShovelReader.COMPONENT))
+                .forEach(each -> {
+                    ShovelView view = dynamic.get(new Key(each.vhost().value(), each.name()));
+                    shovels.add(view == null ? idle(each) : view);
+                });
+        fixed.values().stream()
+                .filter(each -> which.test(new VhostName(each.vhost())))
+                .forEach(shovels::add);
+        return shovels;
+    }
+
+    private Collection<ShovelView> ofAllNodes(ClusterImage image) {
+        NodeName self = resources.scope().store().localNode();
+        List<NodeName> others = image.nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(ClusterNode::name)
+                .filter(name -> !name.equals(self))
+                .toList();
+        List<ShovelView> shovels = new ArrayList<>(here());
+        for (JsonNode answer :
+                resources.cluster().glances(others, "/node/shovels").values()) {
+            answer.forEach(each -> shovels.add(Json.convert(each, ShovelView.class)));
+        }
+        return shovels;
+    }
+
+    private static ShovelView idle(ParameterDefinition parameter) {
+        boolean isPaused =
+                parameter.value() instanceof Map<?, ?> value && Boolean.TRUE.equals(value.get(ShovelReader.PAUSED));
+        return ShovelReport.idle(parameter.vhost(), parameter.name(), isPaused);
+    }
+
+    /** Refuses to change a shovel that the configuration of a node defines. */
+    void refuseIfStatic(VhostName vhost, String name) {
+        ClusterImage image = resources.cluster().image();
+        boolean isHere = resources.scope().staticShovels().stream()
+                .anyMatch(each -> each.vhost().equals(vhost) && each.name().equals(name));
+        if (isHere || image.tasks().containsKey(StaticShovels.task(vhost, name))) {
+            @Nullable
+            String place = all(vhost::equals).stream()
+                    .filter(each -> each.name().equals(name) && each.definedIn() != null)
+                    .map(ShovelView::definedIn)
+                    .findFirst()
+                    .orElse("the file that LEVERET_SHOVELS names");
+            throw ControlRefusal.badRequest("The shovel '" + name + "' is static. It is defined in " + place
+                    + ". Change it there on every node, and restart the nodes one after the other.");
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.view.TailedMessage;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.Arrivals;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.QueueTail;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.view.JsonProperties;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+
+/** Shows the newest messages of a queue, without taking them. */
+public final class TailResource {
+    private static final String NOBODY = "";
+
+    private final Resources resources;
+
+    public TailResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "queues/{}/{}/tail", this::tail);
+    }
+
+    private Answer tail(ControlRequest request) {
+        QueueName name = QueueResource.name(request);
+        resources.rights(request).readQueue(name);
+        Delegation nodes = new Delegation(resources.cluster());
+        QueuePlacement queue = nodes.queue(name);
+        // This refuses an exclusive queue, whose messages only its connection may read.
+        Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NOBODY));
+        String path = PeerControl.path("queues", request.part(0), request.part(1), "tail");
+        return nodes.at(nodes.leader(queue), request, path, () -> here(request, queue));
+    }
+
+    private Answer here(ControlRequest request, QueuePlacement queue) {
+        List<TailedMessage> views = new ArrayList<>();
+        for (QueueTail.Entry each : Await.result(resources.scope().replicas().tail(queue))) {
+            Arrivals.Arrival arrival = each.message();
+            Message message = arrival.beginning();
+            if (message != null && !request.memory().take(message.memoryBytes())) {
+                throw ControlRefusal.unavailable("other requests take the memory for messages");
+            }
+            views.add(new TailedMessage(
+                    arrival.id().toString(),
+                    each.state().name().toLowerCase(Locale.ROOT),
+                    arrival.bodyBytes(),
+                    message == null ? null : content(message, message.body().length < arrival.bodyBytes())));
+        }
+        return Answer.of(views);
+    }
+
+    private static TailedMessage.Content content(Message message, boolean isCut) {
+        byte[] body = message.body();
+        CharBuffer text = CharBuffer.allocate(body.length);
+        // A text that is cut within a character is still a text.
+        boolean isText = !StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(body), text, !isCut)
+                .isError();
+        return new TailedMessage.Content(
+                message.exchange(),
+                message.routingKey(),
+                JsonProperties.of(message.header()),
+                isText ? text.flip().toString() : Base64.getEncoder().encodeToString(body),
+                isText ? "string" : "base64",
+                isCut);
+    }
+}

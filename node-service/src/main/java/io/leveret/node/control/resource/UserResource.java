@@ -1,0 +1,255 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.model.control.Credentials;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.model.view.UserLimitsView;
+import io.leveret.model.view.UserView;
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.runtime.Randomness;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+
+/** Users, their limits, and the check of passwords. */
+public final class UserResource {
+
+    private static final int SALT_BYTES = 4;
+
+    private final Resources resources;
+
+    public UserResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("POST", "authenticate", this::authenticate)
+                .add("GET", "users", this::all)
+                .add("GET", "users/without-permissions", this::withoutPermissions)
+                .add("POST", "users/bulk-delete", this::bulkDelete)
+                .add("GET", "users/{}", this::one)
+                .add("GET", "users/{}/rights", this::rights)
+                .add("PUT", "users/{}", this::put)
+                .add("DELETE", "users/{}", this::delete)
+                .add("GET", "user-limits", this::allLimits)
+                .add("GET", "user-limits/{}", this::limitsOfUser)
+                .add("PUT", "user-limits/{}/{}", this::putLimit)
+                .add("DELETE", "user-limits/{}/{}", this::deleteLimit);
+    }
+
+    static UserName name(String part) {
+        try {
+            return new UserName(part);
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Answer authenticate(ControlRequest request) {
+        Credentials credentials = request.json(Credentials.class);
+        byte[] password = credentials.password().getBytes(StandardCharsets.UTF_8);
+        Authenticator authenticator = resources.scope().authenticator();
+        InetAddress from = address(credentials.peerHost());
+        Login login = Await.result(authenticator.logIn(credentials.username(), password, from));
+        // The operator checks a password for another client. All others log in.
+        if (!request.query().containsKey("by")) {
+            authenticator.attempts().count(LoginAttempts.HTTP, from, credentials.username(), login != null);
+        }
+        if (login == null) {
+            throw new ControlRefusal(401, "not_authorised", "Login failed");
+        }
+        return rights(login.user(), resources.scope().store().image());
+    }
+
+    private Answer rights(ControlRequest request) {
+        return rights(name(request.part(0)), resources.cluster().image().definitions());
+    }
+
+    private static Answer rights(UserName name, DefinitionsImage image) {
+        UserDefinition user = image.user(name);
+        if (user == null) {
+            throw ControlRefusal.notFound();
+        }
+        List<String> vhosts = image.vhosts().keySet().stream()
+                .filter(vhost -> image.permission(name, vhost) != null)
+                .map(VhostName::value)
+                .toList();
+        return Answer.of(new AuthenticatedUser(name.value(), user.tags(), vhosts, stamp(user)));
+    }
+
+    /** A digest, because it says nothing about the password's hash. */
+    private static String stamp(UserDefinition user) {
+        String account =
+                String.join("\n", user.passwordHash(), user.hashingAlgorithm(), String.join("\n", user.tags()));
+        return PasswordHash.of(account, new byte[SALT_BYTES]);
+    }
+
+    private static InetAddress address(String host) {
+        // Only literal addresses are accepted. Looking up a name would take time, and its owner could forge the answer.
+        if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
+            throw ControlRefusal.badRequest("peer_host is not an address: " + host);
+        }
+        try {
+            return InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            throw ControlRefusal.badRequest("peer_host is not an address: " + host);
+        }
+    }
+
+    public static UserView view(UserDefinition user, DefinitionsImage image) {
+        return new UserView(
+                user.name().value(),
+                user.passwordHash(),
+                user.hashingAlgorithm(),
+                user.tags(),
+                limits(image, user.name()));
+    }
+
+    private Answer all(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        return Answer.of(
+                image.users().values().stream().map(user -> view(user, image)).toList());
+    }
+
+    private Answer withoutPermissions(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        return Answer.of(image.users().values().stream()
+                .filter(user -> image.vhosts().keySet().stream()
+                        .noneMatch(vhost -> image.permission(user.name(), vhost) != null))
+                .map(user -> view(user, image))
+                .toList());
+    }
+
+    private Answer one(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        UserDefinition user = image.user(name(request.part(0)));
+        if (user == null) {
+            throw ControlRefusal.notFound();
+        }
+        return Answer.of(view(user, image));
+    }
+
+    private Answer put(ControlRequest request) {
+        JsonNode body = request.json();
+        if (!body.has("tags")) {
+            throw ControlRefusal.badRequest("tags_not_present");
+        }
+        String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
+        UserDefinition user = definition(
+                name(request.part(0)), body, algorithm, resources.scope().randomness());
+        return resources.put(request, new DefinitionChange.PutUser(user));
+    }
+
+    /** A user from a request or a definitions file. @param hashedWith the algorithm, if the body has a hash */
+    public static UserDefinition definition(UserName name, JsonNode body, String hashedWith, Randomness randomness) {
+        boolean hasHash = body.path("password_hash").isString();
+        boolean hasPassword = body.path("password").isString();
+        if (hasHash && hasPassword) {
+            throw ControlRefusal.badRequest("both_password_and_password_hash_are_provided");
+        }
+        String algorithm = hashedWith;
+        String hash = "";
+        if (hasHash) {
+            hash = checkedHash(body.path("password_hash").stringValue());
+            if (!PasswordHash.isKnownAlgorithm(algorithm)) {
+                throw ControlRefusal.badRequest("unknown hashing algorithm " + algorithm);
+            }
+        } else {
+            algorithm = PasswordHash.SHA_256;
+            String password = body.path("password").asString("");
+            if (!password.isEmpty()) {
+                byte[] salt = new byte[SALT_BYTES];
+                randomness.fill(salt);
+                hash = PasswordHash.of(password, salt);
+            }
+        }
+        return new UserDefinition(name, hash, algorithm, VhostResource.tags(body.path("tags")));
+    }
+
+    private static String checkedHash(String hash) {
+        try {
+            Base64.getDecoder().decode(hash);
+            return hash;
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest(List.of("not_base64", hash));
+        }
+    }
+
+    private Answer delete(ControlRequest request) {
+        return resources.put(request, new DefinitionChange.DeleteUser(name(request.part(0))));
+    }
+
+    private Answer bulkDelete(ControlRequest request) {
+        List<UserName> names = new ArrayList<>();
+        request.required("users").forEach(user -> names.add(name(user.asString(""))));
+        DefinitionsImage image = resources.cluster().image().definitions();
+        for (UserName each : names) {
+            if (image.user(each) == null) {
+                throw ControlRefusal.badRequest(List.of("no_such_user", each.value()));
+            }
+        }
+        names.forEach(each -> resources.change(request, new DefinitionChange.DeleteUser(each)));
+        return Answer.done();
+    }
+
+    private static Map<String, Integer> limits(DefinitionsImage image, UserName user) {
+        return Limits.shown(image.userLimits(user));
+    }
+
+    private Answer allLimits(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        return Answer.of(image.userLimits().keySet().stream()
+                .map(user -> new UserLimitsView(user.value(), limits(image, user)))
+                .filter(view -> !view.value().isEmpty())
+                .toList());
+    }
+
+    private Answer limitsOfUser(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        UserName user = name(request.part(0));
+        if (image.user(user) == null) {
+            throw ControlRefusal.notFound();
+        }
+        Map<String, Integer> limits = limits(image, user);
+        return Answer.of(limits.isEmpty() ? List.of() : List.of(new UserLimitsView(user.value(), limits)));
+    }
+
+    private Answer putLimit(ControlRequest request) {
+        JsonNode value = request.required("value");
+        UserName user = name(request.part(0));
+        if (!Limits.OF_USERS.contains(request.part(1))) {
+            throw ControlRefusal.badRequest(
+                    "Unrecognised terms [{<<\"" + request.part(1) + "\">>," + value + "}] in user-limits");
+        }
+        if (!value.isIntegralNumber() || !value.canConvertToLong()) {
+            throw ControlRefusal.badRequest(request.part(1) + " should be a number, actually was " + value);
+        }
+        if (resources.cluster().image().definitions().user(user) == null) {
+            throw ControlRefusal.badRequest(List.of("no_such_user", user.value()));
+        }
+        resources.change(request, new DefinitionChange.SetUserLimit(user, request.part(1), value.longValue()));
+        return Answer.done();
+    }
+
+    private Answer deleteLimit(ControlRequest request) {
+        resources.change(request, new DefinitionChange.SetUserLimit(name(request.part(0)), request.part(1), null));
+        return Answer.done();
+    }
+}

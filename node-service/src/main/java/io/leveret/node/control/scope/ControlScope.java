@@ -1,0 +1,119 @@
+package io.leveret.node.control.scope;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.view.ListenerView;
+import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.shovel.ShovelDefinition;
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.broker.move.MessageMoves;
+import io.leveret.node.broker.vhost.QueueDirectory;
+import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.metrics.LocalFigures;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * The parts of the running broker that the control API uses.
+ *
+ * @param voters the nodes that count for the majority now
+ * @param bridges the shovels and other bridges of this node
+ * @param staticShovels from the configuration of this node
+ * @param version the version of the product
+ * @param settings the variables in effect, without secrets
+ * @param certificates the certificates of the listener with TLS
+ */
+public record ControlScope(
+        MetadataStore store,
+        Supplier<Set<NodeName>> voters,
+        VirtualHosts vhosts,
+        QueueDirectory queues,
+        Authenticator authenticator,
+        Permissions permissions,
+        LocalFigures figures,
+        LedQueues replicas,
+        Thresholds thresholds,
+        Connections connections,
+        Planner planner,
+        MessageMoves moves,
+        Bridges bridges,
+        List<ShovelDefinition> staticShovels,
+        Listeners listeners,
+        BrokerEvents events,
+        Map<String, String> settings,
+        ListenerCertificates.Source certificates,
+        String version,
+        Randomness randomness,
+        SerialExecutor executor) {
+
+    /** The client connections of this node. */
+    @FunctionalInterface
+    public interface Connections {
+        /** Closes one connection with code 320. @return false when there is no connection of that name */
+        boolean close(String name, String reason);
+    }
+
+    /** The ports of this node. */
+    public interface Listeners {
+        /** Those that are open now. */
+        List<ListenerView> open();
+
+        boolean areSuspended();
+
+        /**
+         * Closes the ports for AMQP, or opens them again. Connections stay.
+         *
+         * @throws IllegalStateException when a port is taken
+         */
+        void setSuspended(boolean areSuspended);
+    }
+
+    /** Sets the limits at which this node raises alarms. */
+    public interface Thresholds {
+        /** Sets the memory limit as a fraction of the machine's memory. */
+        void memoryFraction(double fraction);
+
+        void memoryBytes(long bytes);
+
+        /** Sets the free disk space below which the disk alarm is raised. */
+        void diskBytes(long bytes);
+
+        /** Sets the disk limit as a fraction, or a multiple, of the machine's memory. */
+        void diskFraction(double fraction);
+    }
+
+    /** The planner that places queues. */
+    public interface Planner {
+        /**
+         * Spreads the leaders evenly. Returns at once; the moves continue in the background.
+         *
+         * @param weights how much each queue counts; one with 0 stays where it is
+         */
+        void rebalance(ToLongFunction<QueueName> weights);
+
+        /** What a rebalance by number would do in this image. */
+        List<LeaderMoves> rebalancePlan(ClusterImage image);
+
+        /**
+         * Moves a leader to a mirror in sync. Completes when the attempt has ended.
+         *
+         * @return false when nothing was tried, because the node may not lead the queue
+         */
+        CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to);
+
+        /** The nodes that should hold a queue in this image, the leader first. */
+        List<NodeName> target(ClusterImage image, QueuePlacement queue);
+    }
+}

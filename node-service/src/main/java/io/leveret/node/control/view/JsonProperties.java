@@ -1,0 +1,121 @@
+package io.leveret.node.control.view;
+
+import io.leveret.node.broker.message.FieldTableException;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.message.MessagePropertiesBuilder;
+import io.leveret.node.broker.message.Property;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.Json;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Message properties as JSON objects: {@code {"delivery_mode": 2, "headers": {…}}}. */
+public final class JsonProperties {
+    private static final int PERSISTENT = 2;
+
+    private JsonProperties() {}
+
+    public static byte[] none() {
+        return MessageProperties.NONE;
+    }
+
+    public static boolean isPersistent(byte[] header) {
+        return MessageProperties.of(header).deliveryMode() == PERSISTENT;
+    }
+
+    /** The encoded properties. A value of a wrong type is refused, unknown members are ignored. */
+    public static byte[] toBytes(JsonNode json) {
+        MessagePropertiesBuilder builder = MessageProperties.builder();
+        for (Property property : Property.values()) {
+            JsonNode value = json.path(property.word());
+            if (value.isMissingNode() || value.isNull()) {
+                continue;
+            }
+            switch (property) {
+                case HEADERS -> builder.headers(headers(value));
+                case DELIVERY_MODE -> builder.deliveryMode(octet(property, value));
+                case PRIORITY -> builder.priority(octet(property, value));
+                case TIMESTAMP -> builder.timestamp(seconds(property, value));
+                default -> builder.text(property, text(property, value));
+            }
+        }
+        try {
+            return builder.toBytes();
+        } catch (FieldTableException e) {
+            throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Map<String, Object> headers(JsonNode value) {
+        if (value.isArray() && value.isEmpty()) {
+            return Map.of(); // some clients write an empty object so
+        }
+        if (!value.isObject()) {
+            throw ControlRefusal.badRequest(List.of("not_an_object", Property.HEADERS.word()));
+        }
+        return Json.object(value);
+    }
+
+    private static String text(Property property, JsonNode value) {
+        if (!value.isString()) {
+            throw ControlRefusal.badRequest(List.of("not_string", property.word()));
+        }
+        return value.stringValue();
+    }
+
+    private static long seconds(Property property, JsonNode value) {
+        if (!value.isNumber()) {
+            throw ControlRefusal.badRequest(List.of("not_int", property.word()));
+        }
+        return value.asLong(0);
+    }
+
+    private static int octet(Property property, JsonNode value) {
+        if (!value.isNumber()) {
+            throw ControlRefusal.badRequest(List.of("not_int", property.word()));
+        }
+        int number = value.asInt(-1);
+        if (number < 0 || number > 255) {
+            throw ControlRefusal.badRequest(property.word() + " must be within 0 and 255");
+        }
+        return number;
+    }
+
+    public static Map<String, Object> of(byte[] header) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        MessageProperties.of(header).fields().forEach((name, value) -> {
+            Object plain = plain(value);
+            if (plain != null) {
+                json.put(name, plain);
+            }
+        });
+        return json;
+    }
+
+    /** A value of a field table in the types of JSON. */
+    private static @Nullable Object plain(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> plain = new LinkedHashMap<>();
+            map.forEach((key, each) -> plain.put(String.valueOf(key), plain(each)));
+            return plain;
+        }
+        if (value instanceof List<?> list) {
+            List<@Nullable Object> plain = new ArrayList<>();
+            list.forEach(each -> plain.add(plain(each)));
+            return plain;
+        }
+        if (value instanceof Date date) {
+            return date.getTime() / 1000;
+        }
+        if (value instanceof byte[] bytes) {
+            return Json.text(bytes);
+        }
+        return value instanceof BigDecimal decimal ? (Object) decimal.doubleValue() : value;
+    }
+}

@@ -1,0 +1,64 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.control.PolicyTie;
+import io.leveret.model.control.PolicyUsage;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Counts the queues that each policy of a vhost matches, and those that it applies to, in one pass. Pure. */
+public final class PolicyUsages {
+    private final Map<String, PolicyDefinition> policies;
+
+    /** The number of queues for each list of matching policies. The first of a list applies. */
+    private final Map<List<String>, Integer> counts = new HashMap<>();
+
+    /** @param policies by name: the policies, or the operator policies, which compete by the same rules */
+    public PolicyUsages(Map<String, PolicyDefinition> policies, Collection<QueueDefinition> queues) {
+        this.policies = policies;
+        PolicyMatcher matcher = new PolicyMatcher(policies.values(), List.of());
+        for (QueueDefinition queue : queues) {
+            List<String> names = new ArrayList<>();
+            matcher.matchingQueue(queue).forEach(policy -> names.add(policy.name()));
+            counts.merge(names, 1, Integer::sum);
+        }
+    }
+
+    public PolicyUsage of(PolicyDefinition policy) {
+        String name = policy.name();
+        int matched = 0;
+        int applied = 0;
+        Map<String, PolicyTie> ties = new TreeMap<>();
+        for (Map.Entry<List<String>, Integer> each : counts.entrySet()) {
+            List<String> names = each.getKey();
+            int rank = names.indexOf(name);
+            if (rank < 0) {
+                continue;
+            }
+            int queues = each.getValue();
+            matched += queues;
+            applied += rank == 0 ? queues : 0;
+            for (int i = 0; i < names.size(); i++) {
+                String other = names.get(i);
+                if (i != rank && Objects.requireNonNull(policies.get(other)).priority() == policy.priority()) {
+                    PolicyTie known = ties.get(other);
+                    ties.put(
+                            other,
+                            new PolicyTie(
+                                    other,
+                                    policy.priority(),
+                                    queues + (known == null ? 0 : known.queues()),
+                                    i < rank ? other : name));
+                }
+            }
+        }
+        return new PolicyUsage(policy.vhost().value(), name, matched, applied, List.copyOf(ties.values()));
+    }
+}

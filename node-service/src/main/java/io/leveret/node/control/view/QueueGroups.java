@@ -1,0 +1,90 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.QueueGroup;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.metrics.QueueFault;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Sorts all queues into {@link QueueGroup}s. It makes one view for each group, and asks no queue. Pure. */
+public final class QueueGroups {
+    private QueueGroups() {}
+
+    /** What the queues of a group have in common. */
+    private record Traits(
+            Flags flags,
+            @Nullable String policy,
+            @Nullable String operatorPolicy,
+            @Nullable Copies copies,
+            Map<NodeName, MirrorProgress> progress,
+            Map<String, QueueFault> faults) {}
+
+    /** Most values of arguments are left out, because each queue may have its own routing key for dead letters. */
+    private record Flags(
+            boolean isDurable,
+            boolean isExclusive,
+            boolean isAutoDelete,
+            boolean isQuorum,
+            @Nullable Object quorumSize,
+            Set<String> arguments) {
+        static Flags of(QueueDefinition queue) {
+            return new Flags(
+                    queue.isDurable(),
+                    queue.isExclusive(),
+                    queue.isAutoDelete(),
+                    queue.isQuorum(),
+                    queue.arguments().get("x-quorum-initial-group-size"),
+                    queue.arguments().keySet());
+        }
+    }
+
+    /** A placement without the numbers that identify it and its replicas. */
+    public record Copies(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
+        public static Copies of(QueuePlacement placement) {
+            List<Replica> replicas = new ArrayList<>(placement.replicas().size());
+            for (Replica each : placement.replicas()) {
+                replicas.add(new Replica(each.node(), 0, 0, each.isInSync(), each.isHolder(), each.isAbandoned()));
+            }
+            return new Copies(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
+        }
+    }
+
+    public static List<QueueGroup> of(
+            ClusterImage image, QueueViews views, Map<QueueName, Map<NodeName, MirrorProgress>> progress) {
+        List<QueueGroup> all = new ArrayList<>();
+        for (VhostName vhost : image.definitions().vhosts().keySet()) {
+            PolicyMatcher matcher = ClusterView.policies(image, vhost);
+            Map<Traits, QueueGroup> groups = new LinkedHashMap<>();
+            for (QueueDefinition queue : image.definitions().queues(vhost).values()) {
+                EffectivePolicy policy = matcher.forQueue(queue);
+                QueuePlacement placement = image.placement(queue.name());
+                Traits traits = new Traits(
+                        Flags.of(queue),
+                        policy.policy(),
+                        policy.operatorPolicy(),
+                        placement == null ? null : Copies.of(placement),
+                        progress.getOrDefault(queue.name(), Map.of()),
+                        views.faults(queue.name()));
+                groups.computeIfAbsent(
+                                traits, first -> new QueueGroup(views.view(queue, first.progress()), new ArrayList<>()))
+                        .names()
+                        .add(queue.name().value());
+            }
+            all.addAll(groups.values());
+        }
+        return all;
+    }
+}

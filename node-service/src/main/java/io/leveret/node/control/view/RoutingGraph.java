@@ -1,0 +1,176 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.control.Topology.Reason;
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.BindingDefinition.Destination;
+import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.broker.vhost.DeadLetterTarget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ways that messages can take through one vhost: bindings, alternate exchanges and dead letters. The default
+ * exchange reaches every queue, which would hide all else. So here it leads only to queues without a binding. Pure;
+ * one thread.
+ */
+public final class RoutingGraph {
+    private static final Destination DEFAULT = exchange("");
+
+    private final DefinitionsImage image;
+    private final VhostName vhost;
+    private final PolicyMatcher policies;
+    private @Nullable Map<Destination, List<Way>> detoursByEnd;
+
+    public RoutingGraph(DefinitionsImage image, VhostName vhost, PolicyMatcher policies) {
+        this.image = image;
+        this.vhost = vhost;
+        this.policies = policies;
+    }
+
+    /** One step of a message. */
+    record Way(Destination from, Destination to, Reason reason, String key, Map<String, Object> arguments) {
+        static Way of(BindingDefinition binding) {
+            return new Way(
+                    exchange(binding.source().value()),
+                    binding.destination(),
+                    Reason.BINDING,
+                    binding.bindingKey(),
+                    binding.arguments());
+        }
+
+        String label() {
+            return arguments.isEmpty() ? key : (key + " " + new TreeMap<>(arguments)).strip();
+        }
+    }
+
+    public static Destination exchange(String name) {
+        return new Destination(Kind.EXCHANGE, name);
+    }
+
+    public static Destination queue(String name) {
+        return new Destination(Kind.QUEUE, name);
+    }
+
+    /** All exchanges, except for predeclared ones that lead nowhere. The default exchange comes last. */
+    public List<Destination> exchangesInUse() {
+        List<Destination> used = new ArrayList<>();
+        image.exchanges(vhost).forEach((name, each) -> {
+            if (!name.isEmpty()
+                    && (!name.startsWith("amq.")
+                            || !image.bindingsFrom(each.name()).isEmpty())) {
+                used.add(exchange(name));
+            }
+        });
+        if (unbound().findAny().isPresent()) {
+            used.add(DEFAULT);
+        }
+        return used;
+    }
+
+    /** The exchanges and queues that have this text in their names. */
+    public List<Destination> containing(String text) {
+        return Stream.concat(
+                        image.exchanges(vhost).keySet().stream().map(RoutingGraph::exchange),
+                        image.queues(vhost).keySet().stream().map(RoutingGraph::queue))
+                .filter(each -> each.name().contains(text))
+                .toList();
+    }
+
+    /** The type of an exchange or a queue; null when it does not exist. */
+    public @Nullable String type(Destination place) {
+        if (place.kind() == Kind.EXCHANGE) {
+            ExchangeDefinition exchange = image.exchanges(vhost).get(place.name());
+            return exchange == null ? null : exchange.type();
+        }
+        QueueDefinition queue = image.queues(vhost).get(place.name());
+        return queue == null ? null : queue.isQuorum() ? "quorum" : "classic";
+    }
+
+    List<Way> from(Destination place) {
+        if (place.equals(DEFAULT)) {
+            return unbound().map(each -> byName(queue(each.name().value()))).toList();
+        }
+        if (place.kind() == Kind.QUEUE) {
+            return Optional.ofNullable(image.queues(vhost).get(place.name())).flatMap(this::deadLetters).stream()
+                    .toList();
+        }
+        ExchangeDefinition exchange = image.exchanges(vhost).get(place.name());
+        return exchange == null
+                ? List.of()
+                : Stream.concat(
+                                alternate(exchange).stream(),
+                                image.bindingsFrom(exchange.name()).stream().map(Way::of))
+                        .toList();
+    }
+
+    /** The ways into an exchange or a queue that exists. */
+    List<Way> to(Destination place) {
+        boolean isQueue = place.kind() == Kind.QUEUE;
+        Set<BindingDefinition> bindings = isQueue
+                ? image.bindingsTo(new QueueName(vhost, place.name()))
+                : image.bindingsTo(new ExchangeName(vhost, place.name()));
+        Stream<Way> bound = isQueue && bindings.isEmpty()
+                ? Stream.of(byName(place))
+                : bindings.stream().map(Way::of);
+        return Stream.concat(bound, detoursByEnd().getOrDefault(place, List.of()).stream())
+                .toList();
+    }
+
+    private Stream<QueueDefinition> unbound() {
+        return image.queues(vhost).values().stream()
+                .filter(each -> image.bindingsTo(each.name()).isEmpty());
+    }
+
+    private static Way byName(Destination queue) {
+        return new Way(DEFAULT, queue, Reason.BINDING, queue.name(), Map.of());
+    }
+
+    /** The metadata have no index of the ways that are not bindings. */
+    private Map<Destination, List<Way>> detoursByEnd() {
+        if (detoursByEnd == null) {
+            detoursByEnd = Stream.concat(
+                            image.exchanges(vhost).values().stream().map(this::alternate),
+                            image.queues(vhost).values().stream().map(this::deadLetters))
+                    .filter(Optional::isPresent)
+                    .map(Optional::orElseThrow)
+                    .collect(Collectors.groupingBy(Way::to));
+        }
+        return detoursByEnd;
+    }
+
+    private Optional<Way> alternate(ExchangeDefinition exchange) {
+        String name = exchange.name().value();
+        String other = exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String own
+                ? own
+                : policies.forExchange(name).text(PolicyKeys.ALTERNATE_EXCHANGE);
+        return other == null || name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Way(exchange(name), exchange(other), Reason.ALTERNATE, "", Map.of()));
+    }
+
+    private Optional<Way> deadLetters(QueueDefinition queue) {
+        DeadLetterTarget target = DeadLetterTarget.of(queue, policies.forQueue(queue));
+        if (target == null || target.isDelay()) {
+            return Optional.empty();
+        }
+        String key = Objects.requireNonNullElse(target.routingKey(), "");
+        Destination end = target.exchange().isEmpty() && !key.isEmpty() ? queue(key) : exchange(target.exchange());
+        return Optional.of(new Way(queue(queue.name().value()), end, Reason.DEAD_LETTER, key, Map.of()));
+    }
+}

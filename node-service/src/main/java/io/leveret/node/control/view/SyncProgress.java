@@ -1,0 +1,91 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.control.view.ClusterView.Selection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The progress of mirrors that are not in sync. It asks their leaders, and only if there is such a mirror. */
+public final class SyncProgress {
+    /** Maximum number of queues per node. Further queues are shown without progress. */
+    private static final int QUEUES_MAX = 2_000;
+
+    private SyncProgress() {}
+
+    /** The mirrors of a queue that this node leads, as JSON. */
+    record QueueProgress(String vhost, String queue, Map<String, MirrorProgress> mirrors) {}
+
+    public static Map<QueueName, Map<NodeName, MirrorProgress>> of(
+            ClusterView cluster, ClusterImage image, Selection selection) {
+        Set<NodeName> leaders = new HashSet<>();
+        for (QueuePlacement placement : selection.of(image)) {
+            NodeName leader = placement.leader();
+            if (leader != null && image.isLive(leader) && isBehind(image, placement)) {
+                leaders.add(leader);
+            }
+        }
+        Map<QueueName, Map<NodeName, MirrorProgress>> found = new HashMap<>();
+        String vhost = selection.vhost() == null
+                ? ""
+                : "?vhost=" + PeerControl.encoded(selection.vhost().value());
+        boolean isLeading = leaders.remove(cluster.scope().store().localNode());
+        cluster.glances(leaders, "/node/mirrors" + vhost)
+                .values()
+                .forEach(answer -> answer.forEach(each -> add(found, Json.convert(each, QueueProgress.class))));
+        if (isLeading) {
+            local(cluster, image, selection).forEach(queue -> add(found, queue));
+        }
+        return found;
+    }
+
+    private static void add(Map<QueueName, Map<NodeName, MirrorProgress>> found, @Nullable QueueProgress queue) {
+        if (queue != null) {
+            Map<NodeName, MirrorProgress> mirrors = new HashMap<>();
+            queue.mirrors.forEach((node, progress) -> mirrors.put(new NodeName(node), progress));
+            found.put(QueueName.of(queue.vhost, queue.queue), mirrors);
+        }
+    }
+
+    /** Whether a live mirror of the queue is not in sync. */
+    public static boolean isBehind(ClusterImage image, QueuePlacement placement) {
+        for (Replica replica : placement.replicas()) {
+            if (!replica.isInSync() && image.isLive(replica.node())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The progress of the mirrors of queues that this node leads. */
+    public static List<QueueProgress> local(ClusterView cluster, ClusterImage image, Selection selection) {
+        NodeName self = cluster.scope().store().localNode();
+        Map<QueueName, CompletionStage<Map<NodeName, MirrorProgress>>> asked = new LinkedHashMap<>();
+        for (QueuePlacement placement : selection.of(image)) {
+            if (asked.size() < QUEUES_MAX && placement.isLedBy(self) && isBehind(image, placement)) {
+                asked.put(placement.queue(), cluster.scope().replicas().mirrors(placement.queue()));
+            }
+        }
+        List<QueueProgress> list = new ArrayList<>();
+        asked.forEach((queue, progress) -> {
+            Map<String, MirrorProgress> mirrors = new HashMap<>();
+            Await.result(progress).forEach((node, each) -> mirrors.put(node.value(), each));
+            list.add(new QueueProgress(queue.vhost().value(), queue.value(), mirrors));
+        });
+        return list;
+    }
+}

@@ -1,0 +1,158 @@
+package io.leveret.node.control.view;
+
+import io.leveret.model.view.ChannelView;
+import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.MessageStats.Count;
+import io.leveret.model.view.MessageStats.Counter;
+import io.leveret.model.view.OverviewView.QueueTotals;
+import io.leveret.model.view.QueueFigures;
+import io.leveret.model.view.Rate;
+import io.leveret.node.metrics.NodeReport;
+import io.leveret.node.metrics.NodeTotals;
+import io.leveret.node.metrics.QueueReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Sums of statistics. */
+public final class Totals {
+    private Totals() {}
+
+    static MessageStats of(List<QueueReport> queues) {
+        return sum(queues.stream().map(QueueReport::stats).toList());
+    }
+
+    /** The counters of queues. Only channels count confirms and returns. */
+    public static MessageStats both(List<QueueReport> queues, List<MessageStats> channels) {
+        Map<Counter, Count> counts = new EnumMap<>(Counter.class);
+        counts.putAll(of(queues).counts());
+        MessageStats ofChannels = sum(channels);
+        for (Counter counter :
+                List.of(Counter.CONFIRM, Counter.RETURN_UNROUTABLE, Counter.DROP_UNROUTABLE, Counter.GET_EMPTY)) {
+            Count count = ofChannels.counts().get(counter);
+            if (count != null) {
+                counts.put(counter, count);
+            }
+        }
+        return new MessageStats(counts);
+    }
+
+    /** The report with sums that replace its lists. */
+    static NodeReport summed(NodeReport report) {
+        List<QueueReport> queues = report.queues() == null ? List.of() : report.queues();
+        List<ChannelView> channels = report.channels() == null ? List.of() : report.channels();
+        List<MessageStats> stats = new ArrayList<>();
+        channels.forEach(channel -> {
+            if (channel.messageStats() != null) {
+                stats.add(channel.messageStats());
+            }
+        });
+        NodeTotals totals = new NodeTotals(
+                totals(queues),
+                both(queues, stats),
+                report.connections() == null ? 0 : report.connections().size(),
+                channels.size(),
+                report.consumers() == null ? 0 : report.consumers().size());
+        return new NodeReport(
+                report.node(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                report.figures(),
+                report.churn(),
+                report.counters(),
+                report.memory(),
+                null,
+                report.version(),
+                report.isPaused(),
+                totals,
+                null,
+                null);
+    }
+
+    /** One report without a name for each vhost. It has the sums of the lengths and counters of its queues. */
+    static List<QueueReport> byVhost(List<QueueReport> queues) {
+        List<QueueReport> sums = new ArrayList<>();
+        queues.stream()
+                .collect(Collectors.groupingBy(QueueReport::vhost))
+                .forEach((vhost, its) -> sums.add(new QueueReport(
+                        vhost, "", QueueFigures.of(totals(its)), of(its), null, Set.of(), null, List.of(), null)));
+        return sums;
+    }
+
+    /** The sum over all nodes. */
+    public static NodeTotals sum(List<NodeReport> reports) {
+        NodeTotals sum = new NodeTotals(totals(List.of()), new MessageStats(Map.of()), 0, 0, 0);
+        for (NodeReport report : reports) {
+            NodeTotals each = report.totals();
+            if (each != null) {
+                sum = new NodeTotals(
+                        plus(sum.queues(), each.queues()),
+                        sum(List.of(sum.stats(), each.stats())),
+                        sum.connections() + each.connections(),
+                        sum.channels() + each.channels(),
+                        sum.consumers() + each.consumers());
+            }
+        }
+        return sum;
+    }
+
+    private static QueueTotals plus(QueueTotals a, QueueTotals b) {
+        return new QueueTotals(
+                a.messages() + b.messages(),
+                a.messagesRate().plus(b.messagesRate()),
+                a.ready() + b.ready(),
+                a.readyRate().plus(b.readyRate()),
+                a.unacked() + b.unacked(),
+                a.unackedRate().plus(b.unackedRate()));
+    }
+
+    /** The numbers of messages in queues. */
+    public static QueueTotals totals(List<QueueReport> queues) {
+        List<QueueFigures> figures = queues.stream().map(QueueReport::figures).toList();
+        return new QueueTotals(
+                sum(figures, QueueFigures::messages),
+                rate(figures, QueueFigures::messagesRate),
+                sum(figures, QueueFigures::ready),
+                rate(figures, QueueFigures::readyRate),
+                sum(figures, QueueFigures::unacked),
+                rate(figures, QueueFigures::unackedRate));
+    }
+
+    /** The sum of a counter. A missing counter counts as 0. */
+    public static <T> long sum(List<T> objects, Function<T, @Nullable Long> figure) {
+        long sum = 0;
+        for (T object : objects) {
+            Long value = figure.apply(object);
+            sum += value == null ? 0 : value;
+        }
+        return sum;
+    }
+
+    /** Like {@link #sum(List, Function)}, for the rates. */
+    public static <T> Rate rate(List<T> objects, Function<T, @Nullable Rate> figure) {
+        Rate sum = Rate.ZERO;
+        for (T object : objects) {
+            Rate value = figure.apply(object);
+            sum = value == null ? sum : sum.plus(value);
+        }
+        return sum;
+    }
+
+    static MessageStats sum(Collection<MessageStats> parts) {
+        Map<Counter, Count> sums = new EnumMap<>(Counter.class);
+        for (MessageStats part : parts) {
+            part.counts().forEach((counter, count) -> sums.merge(counter, count, Count::plus));
+        }
+        return new MessageStats(sums);
+    }
+}

@@ -1,0 +1,62 @@
+package io.leveret.node.coordination;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.LeaderMoves;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.placement.PlacementController;
+import io.leveret.node.cluster.placement.PlacementForecast;
+import io.leveret.node.control.scope.ControlScope;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the control API to the placement controller. The controller is set when the broker starts. Before that no
+ * queue moves.
+ */
+public final class ClusterPlanner implements ControlScope.Planner {
+    private final PlacementForecast forecast = new PlacementForecast();
+    private volatile @Nullable PlacementController controller;
+
+    public void controller(PlacementController started) {
+        controller = started;
+    }
+
+    @Override
+    public void rebalance(ToLongFunction<QueueName> weights) {
+        PlacementController running = controller;
+        if (running != null) {
+            running.rebalance(weights);
+        }
+    }
+
+    @Override
+    public List<LeaderMoves> rebalancePlan(ClusterImage image) {
+        return forecast.rebalance(image);
+    }
+
+    @Override
+    public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to) {
+        PlacementController running = controller;
+        return running == null
+                ? CompletableFuture.completedFuture(false)
+                : running.moveLeaders(List.of(queue), to).thenApply(tried -> tried > 0);
+    }
+
+    /** See {@link PlacementController#bringBack}. */
+    public void bringBack(List<QueueName> queues) {
+        PlacementController running = controller;
+        if (running != null) {
+            running.bringBack(queues);
+        }
+    }
+
+    @Override
+    public List<NodeName> target(ClusterImage image, QueuePlacement queue) {
+        return forecast.target(image, queue);
+    }
+}

@@ -1,0 +1,63 @@
+package io.leveret.node.coordination;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.node.amqp.server.ConnectionRegistry;
+import io.leveret.node.broker.definitions.QueueOwner;
+import io.leveret.node.cluster.metadata.ClusterDelta;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Closes the connections that have lost their vhost, their user or their exclusive queues.
+ *
+ * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only cut off, its
+ * clients are still connected, and would wait for messages of queues that are gone. Called on the thread that applies
+ * metadata.
+ */
+public final class Evictions implements MetadataListener {
+    private static final String GIVEN_UP =
+            "the cluster had no contact with this node, and deleted the exclusive queues of its connections";
+
+    private final ConnectionRegistry connections;
+    private final MetadataStore store;
+    private ClusterImage before;
+
+    public Evictions(ConnectionRegistry connections, MetadataStore store) {
+        this.connections = connections;
+        this.store = store;
+        this.before = store.cluster();
+    }
+
+    @Override
+    public void changed(ClusterDelta delta, ClusterImage image) {
+        for (VhostName vhost : delta.definitions().vhostsDeleted()) {
+            connections.closeVhost(vhost, "vhost '" + vhost + "' is deleted");
+        }
+        for (UserName user : delta.definitions().access()) {
+            if (image.definitions().user(user) == null) {
+                connections.closeUser(user, "user '" + user + "' is deleted");
+            }
+        }
+        if ((delta.isReload() || delta.nodes().contains(store.localNode())) && isGivenUp(image)) {
+            connections.closeOwners(ownersHere(before), GIVEN_UP);
+        }
+        before = image;
+    }
+
+    private boolean isGivenUp(ClusterImage image) {
+        ClusterNode self = image.node(store.localNode());
+        return self != null && self.boot() == store.boot() && !self.isLive();
+    }
+
+    private Set<String> ownersHere(ClusterImage image) {
+        return image.definitions().owners().values().stream()
+                .filter(owner -> owner.node().equals(store.localNode()))
+                .map(QueueOwner::toString)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}

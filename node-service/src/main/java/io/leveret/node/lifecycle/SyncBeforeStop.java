@@ -1,0 +1,94 @@
+package io.leveret.node.lifecycle;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.runtime.NodeClock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays a planned stop while this node has the only whole copy of a queue, and a mirror is about to get one. It waits
+ * neither for a mirror that is down nor for one that an operator would have to synchronise. One thread, which it blocks.
+ */
+public final class SyncBeforeStop {
+    private static final Logger LOG = LoggerFactory.getLogger(SyncBeforeStop.class);
+    private static final long LOOK_MILLIS = 100;
+
+    private final MetadataStore store;
+    private final LocalReplicas replicas;
+    private final NodeClock clock;
+    private final PolicyMatchers policies = new PolicyMatchers();
+
+    public SyncBeforeStop(MetadataStore store, LocalReplicas replicas, NodeClock clock) {
+        this.store = store;
+        this.replicas = replicas;
+        this.clock = clock;
+    }
+
+    public void await(Duration longest) throws InterruptedException {
+        long end = clock.nanoTime() + longest.toNanos();
+        QueueName logged = null;
+        try {
+            for (QueueName queue = awaited(end); queue != null; queue = awaited(end)) {
+                if (clock.nanoTime() - end >= 0) {
+                    LOG.warn(
+                            "this node stops although no mirror of {} is in sync: LEVERET_STOP_SYNC_SECONDS is over",
+                            queue);
+                    return;
+                }
+                if (!queue.equals(logged)) {
+                    LOG.info("the stop waits until a mirror of {} is in sync", queue);
+                    logged = queue;
+                }
+                new CompletableFuture<>()
+                        .completeOnTimeout(true, LOOK_MILLIS, TimeUnit.MILLISECONDS)
+                        .get();
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("this node stops without knowing whether its mirrors are in sync: {}", e.toString());
+        }
+    }
+
+    /** A queue that is worth waiting for, or null. */
+    private @Nullable QueueName awaited(long end) throws InterruptedException, ExecutionException, TimeoutException {
+        if (!store.hasMajority()) {
+            return null;
+        }
+        ClusterImage image = store.cluster();
+        for (QueuePlacement each : image.ledWithoutSuccessor(store.localNode())) {
+            if (each.mirrors().stream().anyMatch(image::isLive)
+                    && (isAutomatic(image, each.queue()) || isSynchronising(each.queue(), end))) {
+                return each.queue();
+            }
+        }
+        return null;
+    }
+
+    private boolean isAutomatic(ClusterImage image, QueueName name) {
+        QueueDefinition queue = image.definitions().queue(name);
+        MirroringPolicy policy = queue == null
+                ? null
+                : policies.forQueue(image.definitions(), queue).mirroring();
+        return policy != null && policy.isSyncAutomatic();
+    }
+
+    private boolean isSynchronising(QueueName queue, long end)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ReplicationStatus status =
+                replicas.status(queue).toCompletableFuture().get(end - clock.nanoTime(), TimeUnit.NANOSECONDS);
+        return status != null && status.mirrors().stream().anyMatch(ReplicationStatus.Mirror::isSynchronising);
+    }
+}

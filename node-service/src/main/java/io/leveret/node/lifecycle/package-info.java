@@ -1,0 +1,5 @@
+/** How a node joins, leaves, is forced to boot, drains and stops. A join starts at {@link io.leveret.node.lifecycle.ClusterEntry}. */
+@NullMarked
+package io.leveret.node.lifecycle;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,82 @@
+package io.leveret.node.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.CommandCodec;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.runtime.SystemClock;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RaftProposerTest {
+    private static final int PROPOSALS = 200_000;
+    private static final int UNANSWERED = 3;
+
+    @TempDir
+    Path home;
+
+    /** A Raft group that agrees at once. Another thread applies each command while the worker takes its next step. */
+    private static final class QuickRaft implements RaftCalls {
+        private final LinkedBlockingQueue<byte[]> written = new LinkedBlockingQueue<>();
+
+        @Override
+        public boolean isLeader() {
+            return true;
+        }
+
+        @Override
+        public RaftPeerId leader() {
+            return RaftPeerId.valueOf("leader");
+        }
+
+        @Override
+        public CompletableFuture<RaftClientReply> write(byte[] command, RaftPeerId leader) {
+            written.add(command);
+            return new CompletableFuture<>();
+        }
+    }
+
+    @Test
+    void theLastProposalMayBeAppliedWhileTheNextOneIsSent() throws Exception {
+        NodeName node = new NodeName("rabbit1@localhost");
+        QuickRaft raft = new QuickRaft();
+        NodeIdentity identity = NodeIdentity.raise(home, new SecureRandomness(), new SystemClock());
+        RaftProposer proposer = new RaftProposer(node, identity, raft, Duration.ofMinutes(1), (command, point) -> {});
+        ExecutorService log = Executors.newSingleThreadExecutor();
+        try {
+            Future<?> applying = log.submit(() -> {
+                for (int i = 0; i < PROPOSALS; i++) {
+                    proposer.applied(CommandCodec.decode(raft.written.take()).op(), Outcome.CREATED);
+                }
+                return null;
+            });
+            Queue<CompletableFuture<Outcome>> answers = new ArrayDeque<>();
+            for (int i = 0; i < PROPOSALS; i++) {
+                answers.add(proposer.propose(new ClusterCommand.SetDraining(node, true), "somebody", 0));
+                proposer.step(0);
+                if (answers.size() > UNANSWERED) {
+                    assertThat(answers.remove().get(30, TimeUnit.SECONDS)).isEqualTo(Outcome.CREATED);
+                }
+            }
+            applying.get(30, TimeUnit.SECONDS);
+        } finally {
+            log.shutdownNow();
+        }
+    }
+}

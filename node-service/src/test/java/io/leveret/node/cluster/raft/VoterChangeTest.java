@@ -1,0 +1,168 @@
+package io.leveret.node.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.node.FreePorts;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.raft.MetadataSettings.Voter;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Stops all nodes in each step of a change of voters. Ratis appends two lists: a joint one with the old and the new voters,
+ * and then the new one. With two nodes, each step needs both.
+ */
+class VoterChangeTest extends MetadataStores {
+    private static final String BEFORE_APPEND = "RaftServerImpl.appendEntries";
+    private static final String BEFORE_ANSWER = BEFORE_APPEND + ".logComplete";
+    private static final String A = NAMES.get(0);
+    private static final String B = NAMES.get(1);
+    private static final String C = NAMES.get(2);
+
+    private final AtomicBoolean isReached = new AtomicBoolean();
+
+    /** How far the follower gets. */
+    enum Step {
+        JOINT_NOT_RECEIVED,
+        JOINT_NOT_ANSWERED,
+        NEW_NOT_RECEIVED
+    }
+
+    @AfterEach
+    void letAllThrough() {
+        CodeInjectionForTesting.remove(BEFORE_APPEND);
+        CodeInjectionForTesting.remove(BEFORE_ANSWER);
+    }
+
+    private void holdAt(Step step) {
+        AtomicBoolean isJoint = new AtomicBoolean();
+        CodeInjectionForTesting.put(BEFORE_APPEND, (follower, leader, arguments) -> {
+            for (LogEntryProto each : ((AppendEntriesRequestProto) arguments[1]).getEntriesList()) {
+                if (each.getConfigurationEntry().getOldPeersCount() > 0) {
+                    isJoint.set(true);
+                    failFrom(step == Step.JOINT_NOT_RECEIVED);
+                } else {
+                    failFrom(each.hasConfigurationEntry() && isJoint.get());
+                }
+            }
+            return failFrom(false);
+        });
+        CodeInjectionForTesting.put(
+                BEFORE_ANSWER,
+                (follower, leader, arguments) -> failFrom(step == Step.JOINT_NOT_ANSWERED && isJoint.get()));
+    }
+
+    private boolean failFrom(boolean isNow) {
+        if (isNow || isReached.get()) {
+            isReached.set(true);
+            throw new IllegalStateException("held by the test");
+        }
+        return false;
+    }
+
+    private void stopBothWhenHeld() throws IOException {
+        await().untilTrue(isReached);
+        stop(A);
+        stop(B);
+        letAllThrough();
+    }
+
+    private void awaitVoters(String asked, String... names) {
+        await().untilAsserted(() ->
+                assertThat(stores.get(asked).voters()).map(NodeName::value).containsExactlyInAnyOrder(names));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSecondNodeJoins(Step step) throws Exception {
+        List<Voter> both = voters.subList(0, 2);
+        voters = voters.subList(0, 1);
+        get(start(A));
+        get(stores.get(A).submit(vhost("before")));
+        voters = both;
+        holdAt(step);
+        start(B);
+        stopBothWhenHeld();
+
+        start(A);
+        get(start(B));
+
+        awaitVoters(A, A, B);
+        assertThat(stores.get(B).image().vhosts()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOINT_NOT_RECEIVED", "JOINT_NOT_ANSWERED"})
+    void oneOfTwoLeaves(Step step) throws Exception {
+        voters = voters.subList(0, 2);
+        start(A);
+        get(start(B));
+        String staying = leader();
+        String leaving = staying.equals(A) ? B : A;
+        holdAt(step);
+        resign(leaving);
+        stopBothWhenHeld();
+
+        start(leaving);
+        CompletionStage<?> left = resign(leaving);
+        get(start(staying));
+        get(left);
+        stop(leaving);
+
+        assertThat(get(stores.get(staying).submit(vhost("alone")))).isEqualTo(Outcome.CREATED);
+    }
+
+    private CompletionStage<?> resign(String name) {
+        CompletionStage<?> left = stores.get(name).removal().expect();
+        stores.get(name).removal().resign();
+        return left;
+    }
+
+    @Test
+    void aNodeThatEndsBeforeTheMetadataNamesItLosesItsVoteAndGetsItAgain() throws Exception {
+        List<Voter> all = voters;
+        voters = all.subList(0, 2);
+        start(A);
+        get(start(B));
+        List<MemberAddress> founders = MemberAddress.parseAll(A + "=a," + B + "=b");
+        get(stores.get(B).propose(new ClusterCommand.PutAddress(founders.get(0), founders)));
+        voters = all;
+        get(start(C));
+        awaitVoters(A, A, B, C);
+
+        stop(C);
+        awaitVoters(A, A, B);
+
+        get(start(C));
+        awaitVoters(A, A, B, C);
+    }
+
+    @Test
+    void aNodeReturnsWithItsDataUnderAnotherAddress() throws Exception {
+        startAll();
+        stop(C);
+        voters = List.of(
+                voters.get(0),
+                voters.get(1),
+                new Voter(new NodeName(C), "127.0.0.1", FreePorts.choose(1).get(0)));
+
+        get(start(C));
+        stop(leader());
+
+        assertThat(get(stores.get(leader()).submit(vhost("needs the node that moved"))))
+                .isEqualTo(Outcome.CREATED);
+    }
+}

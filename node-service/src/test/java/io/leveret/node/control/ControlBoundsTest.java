@@ -1,0 +1,133 @@
+package io.leveret.node.control;
+
+import static io.leveret.node.ControlFixture.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.control.ControlVersion;
+import io.leveret.model.control.Receivers;
+import io.leveret.node.ControlFixture;
+import io.leveret.node.ControlFixture.Reply;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What the control API takes and gives at most, and to whom. */
+@Timeout(120)
+class ControlBoundsTest {
+    private static final int MEBIBYTE = 1 << 20;
+
+    @TempDir
+    static Path folder;
+
+    private static ControlFixture node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new ControlFixture(folder);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        node.close();
+    }
+
+    private static void publish(String queue, String payload) {
+        expect(
+                200,
+                "\"routed\":true",
+                node.ask(
+                        "POST",
+                        "/exchanges/%2F/amq.default/publish",
+                        "{\"properties\":{},\"routing_key\":\"" + queue + "\",\"payload\":\"" + payload
+                                + "\",\"payload_encoding\":\"string\"}"));
+    }
+
+    private static JsonNode get(String queue, String more) {
+        Reply reply = node.ask(
+                "POST",
+                "/queues/%2F/" + queue + "/get",
+                "{\"count\":10000,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"" + more + "}");
+        expect(200, reply);
+        return JsonMapper.shared().readTree(reply.body());
+    }
+
+    @Test
+    void anAnswerHasFewerMessagesThanAskedForWhenTheyAreLarge() {
+        expect(201, node.ask("PUT", "/queues/%2F/large", "{\"durable\":true}"));
+        for (int i = 0; i < 6; i++) {
+            publish("large", i + "x".repeat(5 * MEBIBYTE));
+        }
+        assertThat(get("large", "")).hasSize(3);
+
+        JsonNode all = get("large", ",\"truncate\":1");
+        assertThat(all.values())
+                .extracting(each -> each.path("payload").stringValue())
+                .containsExactly("0", "1", "2", "3", "4", "5");
+        assertThat(all.values())
+                .as("only messages that somebody has seen are marked")
+                .extracting(each -> each.path("redelivered").booleanValue())
+                .containsExactly(true, true, true, false, false, false);
+        assertThat(all.get(0).path("payload_bytes").intValue()).isEqualTo(5 * MEBIBYTE + 1);
+        expect(204, node.ask("DELETE", "/queues/%2F/large", ""));
+    }
+
+    @Test
+    void aMessageThatIsLargerThanAnAnswerIsCut() {
+        expect(201, node.ask("PUT", "/queues/%2F/huge", "{\"durable\":true}"));
+        publish("huge", "x".repeat(17 * MEBIBYTE));
+        JsonNode message = get("huge", "").get(0);
+        assertThat(message.path("payload_bytes").intValue()).isEqualTo(17 * MEBIBYTE);
+        assertThat(message.path("payload").stringValue()).hasSize(16 * MEBIBYTE);
+        expect(204, node.ask("DELETE", "/queues/%2F/huge", ""));
+    }
+
+    @Test
+    void noBodyIsReadThatIsNotSigned() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port)) {
+            String request = "POST /control/definitions HTTP/1.1\r\nHost: x\r\nContent-Length: 60000000\r\n"
+                    + "Leveret-Body: a\r\nLeveret-Signature: b\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            // The body never comes, and the answer does not wait for it.
+            BufferedReader answer =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            assertThat(answer.readLine()).startsWith("HTTP/1.1 401");
+        }
+    }
+
+    @Test
+    void aRequestIsForOneProcess() {
+        long now = System.currentTimeMillis();
+        String random = UUID.randomUUID().toString();
+        Reply misdirected = node.send("GET", "/users", "", "", ControlFixture.SECRET, now, "another." + random);
+        expect(Receivers.MISDIRECTED, misdirected);
+        String name =
+                misdirected.response().headers().firstValue(Receivers.HEADER).orElseThrow();
+        expect(200, node.send("GET", "/users", "", "", ControlFixture.SECRET, now, name + "." + random));
+        expect(401, "sent before", node.send("GET", "/users", "", "", ControlFixture.SECRET, now, name + "." + random));
+    }
+
+    @Test
+    void callersUpToTheNextReleaseAreServedAndLaterOnesAreNot() {
+        try {
+            node.callerVersion = ControlVersion.of(null);
+            expect(200, node.get("/node"));
+            node.callerVersion = ControlVersion.CURRENT + 1;
+            expect(200, node.get("/node"));
+            node.callerVersion++;
+            expect(400, "one release apart", node.get("/node"));
+        } finally {
+            node.callerVersion = ControlVersion.CURRENT;
+        }
+    }
+}

@@ -1,0 +1,362 @@
+package io.leveret.node.control;
+
+import static io.leveret.node.ControlFixture.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.Method;
+import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.node.ControlFixture;
+import io.leveret.node.ControlFixture.Reply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The permissions that every operation takes, over the control API and over AMQP. Each row is tried with exactly its
+ * permissions, and then without each of them.
+ */
+class RightsMatrixTest {
+    private static final String USER = "u";
+    private static final String KEY = "a.b";
+
+    /** Only a user's tags decide about these, and the admin checks them. */
+    private static final Set<String> DECIDED_BY_TAGS = Set.of(
+            "connections",
+            "queue-list", // only reads
+            "users",
+            "user-limits",
+            "permissions",
+            "topic-permissions",
+            "vhosts",
+            "vhost-limits",
+            "policies",
+            "operator-policies",
+            "parameters",
+            "shovels",
+            "federation-links",
+            "migration",
+            "feature-flags",
+            "backup", // no tag is enough: only the operator may
+            "global-parameters",
+            "cluster-name",
+            "definitions",
+            "auth",
+            "authenticate",
+            "nodes",
+            "node",
+            "reset",
+            "rebalance");
+
+    @TempDir
+    static Path folder;
+
+    private static ControlFixture node;
+    private static Connection connection;
+
+    /**
+     * An operation.
+     *
+     * @param route as the control API names it
+     * @param needs the permissions: {@code configure:NAME}, {@code write:NAME}, {@code read:NAME}, and
+     *     {@code topic-write:KEY} or {@code topic-read:KEY} at the exchange {@code topic}
+     */
+    private record Row(String route, String path, String body, String needs, Method amqp) {
+        @Override
+        public String toString() {
+            return route + " " + body;
+        }
+    }
+
+    static List<Row> rows() {
+        String deadLetters = "{\"arguments\":{\"x-dead-letter-exchange\":\"other\"}}";
+        String alternate = "{\"arguments\":{\"alternate-exchange\":\"other\"}}";
+        String key = "{\"routing_key\":\"" + KEY + "\"}";
+        Map<String, Object> toOther = Map.of("x-dead-letter-exchange", "other");
+        return List.of(
+                new Row("PUT queues/{}/{}", "/queues/%2F/new", "{}", "configure:new", declareQueue("new", Map.of())),
+                new Row(
+                        "PUT queues/{}/{}",
+                        "/queues/%2F/new",
+                        deadLetters,
+                        "configure:new read:new write:other",
+                        declareQueue("new", toOther)),
+                new Row(
+                        "PUT queues/{}/{}",
+                        "/queues/%2F/dead-lettering",
+                        deadLetters,
+                        "configure:dead-lettering",
+                        declareQueue("dead-lettering", toOther)),
+                new Row(
+                        "PUT queues/{}/{}",
+                        "/queues/%2F/n%0Aew",
+                        "{}",
+                        "configure:new",
+                        declareQueue("n\new", Map.of())),
+                new Row(
+                        "DELETE queues/{}/{}",
+                        "/queues/%2F/queue",
+                        "",
+                        "configure:queue",
+                        new AMQP.Queue.Delete.Builder().queue("queue").build()),
+                new Row(
+                        "DELETE queues/{}/{}/contents",
+                        "/queues/%2F/queue/contents",
+                        "",
+                        "read:queue",
+                        new AMQP.Queue.Purge.Builder().queue("queue").build()),
+                new Row(
+                        "POST queues/{}/{}/get",
+                        "/queues/%2F/queue/get",
+                        "{\"count\":1,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}",
+                        "read:queue",
+                        new AMQP.Basic.Get.Builder().queue("queue").build()),
+                new Row(
+                        "PUT exchanges/{}/{}",
+                        "/exchanges/%2F/new",
+                        "{}",
+                        "configure:new",
+                        declareExchange("new", Map.of())),
+                new Row(
+                        "PUT exchanges/{}/{}",
+                        "/exchanges/%2F/new",
+                        alternate,
+                        "configure:new read:new write:other",
+                        declareExchange("new", Map.of("alternate-exchange", "other"))),
+                new Row(
+                        "PUT exchanges/{}/{}",
+                        "/exchanges/%2F/other",
+                        alternate,
+                        "configure:other",
+                        declareExchange("other", Map.of("alternate-exchange", "other"))),
+                new Row(
+                        "DELETE exchanges/{}/{}",
+                        "/exchanges/%2F/other",
+                        "",
+                        "configure:other",
+                        new AMQP.Exchange.Delete.Builder().exchange("other").build()),
+                new Row(
+                        "POST exchanges/{}/{}/publish",
+                        "/exchanges/%2F/topic/publish",
+                        "{\"properties\":{},\"payload\":\"\",\"routing_key\":\"" + KEY + "\"}",
+                        "write:topic topic-write:" + KEY,
+                        new AMQP.Basic.Publish.Builder()
+                                .exchange("topic")
+                                .routingKey(KEY)
+                                .build()),
+                new Row(
+                        "POST exchanges/{}/{}/publish",
+                        "/exchanges/%2F/amq.default/publish",
+                        "{\"properties\":{},\"payload\":\"\",\"routing_key\":\"nosuch\"}",
+                        "write:amq.default",
+                        new AMQP.Basic.Publish.Builder().routingKey("nosuch").build()),
+                new Row(
+                        "POST bindings/{}/e/{}/q/{}",
+                        "/bindings/%2F/e/topic/q/queue",
+                        key,
+                        "write:queue read:topic topic-read:" + KEY,
+                        new AMQP.Queue.Bind.Builder()
+                                .queue("queue")
+                                .exchange("topic")
+                                .routingKey(KEY)
+                                .build()),
+                new Row(
+                        "DELETE bindings/{}/e/{}/q/{}/{}",
+                        "/bindings/%2F/e/topic/q/queue/" + KEY,
+                        "",
+                        "write:queue read:topic topic-read:" + KEY,
+                        new AMQP.Queue.Unbind.Builder()
+                                .queue("queue")
+                                .exchange("topic")
+                                .routingKey(KEY)
+                                .build()),
+                new Row(
+                        "POST bindings/{}/e/{}/e/{}",
+                        "/bindings/%2F/e/topic/e/other",
+                        key,
+                        "write:other read:topic topic-read:" + KEY,
+                        new AMQP.Exchange.Bind.Builder()
+                                .destination("other")
+                                .source("topic")
+                                .routingKey(KEY)
+                                .build()),
+                new Row(
+                        "DELETE bindings/{}/e/{}/e/{}/{}",
+                        "/bindings/%2F/e/topic/e/other/" + KEY,
+                        "",
+                        "write:other read:topic topic-read:" + KEY,
+                        new AMQP.Exchange.Unbind.Builder()
+                                .destination("other")
+                                .source("topic")
+                                .routingKey(KEY)
+                                .build()),
+                new Row(
+                        "GET aliveness-test/{}",
+                        "/aliveness-test/%2F",
+                        "",
+                        "configure:aliveness-test write:amq.default read:aliveness-test",
+                        null));
+    }
+
+    static List<Row> withoutAmqp() {
+        String start = "POST queues/{}/{}/moves";
+        String moves = "/queues/%2F/queue/moves";
+        String both = "read:queue write:amq.default";
+        return List.of(
+                new Row(start, moves, "{\"action\":\"requeue\"}", both, null),
+                new Row(start, moves, "{\"action\":\"move\",\"destination\":\"dead-lettering\"}", both, null),
+                new Row(start, moves, "{\"action\":\"dead_letter\",\"destination\":\"dead-lettering\"}", both, null),
+                new Row(
+                        start,
+                        "/queues/%2F/dead-lettering/moves",
+                        "{\"action\":\"dead_letter\"}",
+                        "read:dead-lettering",
+                        null),
+                new Row("GET queues/{}/{}/moves", moves, "", "read:queue", null),
+                new Row("DELETE queues/{}/{}/moves", moves, "", "read:queue", null),
+                new Row("GET queues/{}/{}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
+    }
+
+    private static Method declareQueue(String name, Map<String, Object> arguments) {
+        return new AMQP.Queue.Declare.Builder().queue(name).arguments(arguments).build();
+    }
+
+    private static Method declareExchange(String name, Map<String, Object> arguments) {
+        return new AMQP.Exchange.Declare.Builder()
+                .exchange(name)
+                .type("direct")
+                .arguments(arguments)
+                .build();
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new ControlFixture(folder);
+        expect(201, node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"\"}"));
+        grant(Set.of());
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(node.amqpPort);
+        factory.setUsername(USER);
+        factory.setPassword("pw");
+        factory.setAutomaticRecoveryEnabled(false);
+        factory.setChannelRpcTimeout(30_000);
+        connection = factory.newConnection();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        connection.abort();
+        node.close();
+    }
+
+    @Test
+    void everyOperationHasARow() {
+        Set<String> known = rows().stream().map(Row::route).collect(Collectors.toCollection(HashSet::new));
+        known.add("POST queues/{}/{}/actions"); // for administrators
+        known.add("PUT queues/{}/{}/leader"); // for administrators
+        withoutAmqp().forEach(row -> known.add(row.route()));
+        assertThat(ControlRoutes.names())
+                .filteredOn(route -> !route.startsWith("GET "))
+                .filteredOn(route -> !DECIDED_BY_TAGS.contains(route.split("[ /]")[1]))
+                .isSubsetOf(known);
+    }
+
+    @ParameterizedTest
+    @MethodSource({"rows", "withoutAmqp"})
+    void anOperationTakesItsPermissionsAndNoOther(Row row) throws Exception {
+        List<String> needs = List.of(row.needs().split(" "));
+        check(row, new HashSet<>(needs), true);
+        for (String missing : needs) {
+            Set<String> others = new HashSet<>(needs);
+            others.remove(missing);
+            check(row, others, false);
+        }
+    }
+
+    private static void check(Row row, Set<String> granted, boolean isAllowed) throws Exception {
+        objects();
+        grant(granted);
+        Reply reply = node.ask(row.route().split(" ")[0], row.path(), row.body(), USER);
+        assertThat(reply.status() < 400)
+                .as("HTTP with %s: %s %s", granted, reply.status(), reply.body())
+                .isEqualTo(isAllowed);
+        if (!isAllowed) {
+            expect(401, "Access refused.", reply);
+        }
+        if (row.amqp() != null) {
+            objects();
+            assertThat(refusal(row.amqp())).as("AMQP with %s", granted).isEqualTo(isAllowed ? 0 : AMQP.ACCESS_REFUSED);
+        }
+    }
+
+    /** The code with which the channel is closed; 0 when the method is allowed. */
+    private static int refusal(Method method) throws IOException {
+        Channel channel = connection.createChannel();
+        try {
+            if (method instanceof AMQP.Basic.Publish publish) {
+                channel.basicPublish(publish.getExchange(), publish.getRoutingKey(), null, new byte[0]);
+            } else {
+                channel.rpc(method);
+            }
+            channel.basicQos(1); // answered after the method
+            return 0;
+        } catch (IOException | ShutdownSignalException closed) {
+            Throwable cause = closed instanceof IOException ? closed.getCause() : closed;
+            if (cause instanceof ShutdownSignalException signal
+                    && signal.getReason() instanceof AMQP.Channel.Close close) {
+                return close.getReplyCode();
+            }
+            throw closed;
+        } finally {
+            channel.abort();
+        }
+    }
+
+    /** What the operations work on, as if none of them had run. */
+    private static void objects() {
+        List.of("/queues/%2F/new", "/exchanges/%2F/new").forEach(path -> node.ask("DELETE", path, ""));
+        node.ask("PUT", "/queues/%2F/queue", "{}");
+        node.ask("PUT", "/queues/%2F/dead-lettering", "{\"arguments\":{\"x-dead-letter-exchange\":\"other\"}}");
+        node.ask("PUT", "/exchanges/%2F/topic", "{\"type\":\"topic\"}");
+        node.ask("PUT", "/exchanges/%2F/other", "{\"arguments\":{\"alternate-exchange\":\"other\"}}");
+        for (String destination : List.of("q/queue", "e/other")) {
+            expect(201, node.ask("POST", "/bindings/%2F/e/topic/" + destination, "{\"routing_key\":\"" + KEY + "\"}"));
+        }
+    }
+
+    private static void grant(Set<String> granted) {
+        List<String> members = new ArrayList<>();
+        for (String permission : List.of("configure", "write", "read")) {
+            members.add("\"" + permission + "\":\"" + pattern(granted, permission) + "\"");
+        }
+        node.ask("PUT", "/permissions/%2F/" + USER, "{" + String.join(",", members) + "}");
+        node.ask(
+                "PUT",
+                "/topic-permissions/%2F/" + USER,
+                "{\"exchange\":\"topic\",\"write\":\"" + pattern(granted, "topic-write") + "\",\"read\":\""
+                        + pattern(granted, "topic-read") + "\"}");
+    }
+
+    private static String pattern(Set<String> granted, String permission) {
+        List<String> names = granted.stream()
+                .filter(each -> each.startsWith(permission + ":"))
+                .map(each -> each.substring(permission.length() + 1))
+                .toList();
+        return names.isEmpty() ? "" : "^(" + String.join("|", names) + ")$";
+    }
+}

@@ -1,0 +1,38 @@
+package io.leveret.node.control.resource;
+
+import static io.leveret.node.ControlFixture.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.ControlFixture;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What operators see of a queue that a fault has taken out of service. */
+@Timeout(120)
+class BrokenQueueApiTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aBrokenQueueIsShownAsDownWithTheReason() throws Exception {
+        try (ControlFixture node = new ControlFixture(folder)) {
+            expect(201, node.ask("PUT", "/queues/%2F/good", "{\"durable\":true}"));
+            expect(201, node.ask("PUT", "/queues/%2F/bad", "{\"durable\":true}"));
+
+            node.breakQueue(QueueName.of("/", "bad"));
+
+            await().untilAsserted(() -> assertThat(node.get("/queues/%2F/bad").body())
+                    .contains("\"state\":\"down\"")
+                    .contains("\"role\":\"leader\",\"state\":\"broken\"")
+                    .contains("\"reason\":\"queue 'bad' in vhost '/' is out of service on node 'rabbit1@localhost'")
+                    .contains("broken by the test"));
+            assertThat(node.get("/queues/%2F/good").body())
+                    .contains("\"state\":\"running\"")
+                    .doesNotContain("reason");
+        }
+    }
+}
