@@ -2,6 +2,7 @@ package io.leveret.admin;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -66,7 +67,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackage(ROOT + "cluster")
                 .should()
-                .dependOnClassesThat(resideInAPackage("java.net.http.."))
+                .dependOnClassesThat(resideInAPackage("java.net.http..").or(simpleName("SignedClient")))
                 .check(CLASSES);
     }
 

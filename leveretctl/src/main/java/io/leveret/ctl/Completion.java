@@ -11,6 +11,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.ListingVerbs;
 import io.leveret.ctl.verb.LogVerbs;
 import io.leveret.ctl.verb.Verbs;
+import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -124,7 +125,7 @@ public final class Completion {
         try {
             ControlClient client =
                     calls.apply(new CommandLineParser.Parts(List.of(), options)).client();
-            return client.get(ControlClient.path(path) + "?disable_stats=true").values().stream()
+            return client.get(PercentEncoding.path(path) + "?disable_stats=true").values().stream()
                     .map(each -> each.path(field).asString(""))
                     .toList();
         } catch (CtlFailure | UsageFailure | NodeUnreachable e) {

@@ -1,7 +1,6 @@
 package io.leveret.admin.cluster;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +23,7 @@ public record ControlPath(List<String> segments, String query) {
 
     /** The same path with one more query parameter. */
     public ControlPath with(String parameter, String value) {
-        String pair = encoded(parameter) + "=" + encoded(value);
+        String pair = PercentEncoding.encode(parameter) + "=" + PercentEncoding.encode(value);
         return new ControlPath(segments, query.isEmpty() ? pair : query + "&" + pair);
     }
 
@@ -40,25 +39,8 @@ public record ControlPath(List<String> segments, String query) {
 
     /** The request target: path and query as in the request line. */
     public String target() {
-        StringBuilder target = new StringBuilder("/control");
-        for (String segment : segments) {
-            target.append('/').append(encodedSegment(segment));
-        }
-        return query.isEmpty()
-                ? target.toString()
-                : target.append('?').append(query).toString();
-    }
-
-    /** Also encodes the dots of the names "." and "..", which would otherwise be steps in the path. */
-    private static String encodedSegment(String segment) {
-        if (segment.equals(".") || segment.equals("..")) {
-            return segment.replace(".", "%2E");
-        }
-        return encoded(segment);
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return "/control" + PercentEncoding.path(segments.toArray(String[]::new))
+                + (query.isEmpty() ? "" : "?" + query);
     }
 
     @Override

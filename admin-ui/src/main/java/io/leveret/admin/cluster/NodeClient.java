@@ -2,18 +2,16 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.model.control.ControlRequest;
+import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
-import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Credentials;
-import io.leveret.model.control.Receivers;
+import io.leveret.model.control.HttpTransport;
+import io.leveret.model.control.SignedClient;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -41,7 +39,6 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int FAILED = 500;
     private static final int UNAVAILABLE = 503;
     private static final int UNKNOWN = 504;
-    private static final int NONCE_BYTES = 18;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
 
     /** About a hundred objects. */
@@ -49,13 +46,10 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     private final List<String> nodes;
     private final ClusterSettings settings;
-    private final ControlSignature signature;
+    private final SignedClient client;
     private final Caller caller;
     private final JsonMapper json;
-    private final Clock clock;
-    private final HttpClient http;
-    private final SecureRandom random = new SecureRandom();
-    private final Receivers receivers = new Receivers();
+    private final HttpTransport http;
     private final AtomicInteger preferred = new AtomicInteger();
 
     public NodeClient(ClusterSettings settings, Caller caller, JsonMapper json, Clock clock) {
@@ -64,14 +58,11 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
         this.nodes = List.copyOf(settings.nodes());
         this.settings = settings;
-        this.signature = new ControlSignature(settings.sharedSecret());
+        this.client = new SignedClient(
+                new ControlSignature(settings.sharedSecret()), clock::millis, new SecureRandom()::nextBytes);
         this.caller = caller;
         this.json = json;
-        this.clock = clock;
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(settings.connectTimeout())
-                .build();
+        this.http = new HttpTransport(settings.connectTimeout());
     }
 
     /** A request that any node can serve. */
@@ -108,8 +99,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     @Override
     public Optional<AuthenticatedUser> authenticate(Credentials credentials) {
-        HttpResponse<byte[]> answer = send(new Call("POST", AUTHENTICATE, bytes(credentials), Map.of(), false));
-        if (answer.statusCode() == 401) {
+        ControlResponse answer = send(new Call("POST", AUTHENTICATE, bytes(credentials), Map.of(), false));
+        if (answer.status() == 401) {
             refuseWrongSecret(answer);
             return Optional.empty();
         }
@@ -120,10 +111,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     @Override
     public CommandAnswer apply(Mutation mutation) {
         byte[] body = mutation.body() == null ? new byte[0] : bytes(mutation.body());
-        HttpResponse<byte[]> answer =
+        ControlResponse answer =
                 checked(send(new Call(mutation.method(), mutation.path(), body, mutation.headers(), true)));
-        return new CommandAnswer(
-                answer.statusCode(), answer.headers().firstValue("Location").orElse(null), text(answer));
+        return new CommandAnswer(answer.status(), answer.header("Location"), text(answer));
     }
 
     /** Asks the other nodes in turn. Later requests start with the first whose answer passes the test. */
@@ -132,9 +122,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         int first = preferred.get();
         for (int i = 1; i < nodes.size(); i++) {
             int index = (first + i) % nodes.size();
-            HttpResponse<byte[]> answer = tryNode(nodes.get(index), call, new ArrayList<>());
+            ControlResponse answer = tryNode(nodes.get(index), call, new ArrayList<>());
             if (answer != null
-                    && answer.statusCode() == 200
+                    && answer.status() == 200
                     && isBetter.test(parsed(() -> json.readValue(answer.body(), type), path))) {
                 preferred.set(index);
                 return;
@@ -142,12 +132,12 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
     }
 
-    private HttpResponse<byte[]> send(Call call) {
+    private ControlResponse send(Call call) {
         List<String> problems = new ArrayList<>();
         int first = preferred.get();
         for (int i = 0; i < nodes.size(); i++) {
             int index = Math.floorMod(first + i, nodes.size());
-            HttpResponse<byte[]> answer = tryNode(nodes.get(index), call, problems);
+            ControlResponse answer = tryNode(nodes.get(index), call, problems);
             if (answer != null) {
                 preferred.compareAndSet(first, index);
                 return answer;
@@ -157,24 +147,32 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Returns null when the node has done nothing, so that the next one may be tried. */
-    private @Nullable HttpResponse<byte[]> tryNode(String node, Call call, List<String> problems) {
+    private @Nullable ControlResponse tryNode(String node, Call call, List<String> problems) {
         try {
-            HttpResponse<byte[]> answer = http.send(request(node, call), HttpResponse.BodyHandlers.ofByteArray());
-            if (receivers.isMisdirected(node, answer.statusCode(), receiver(answer))) {
-                answer = http.send(request(node, call), HttpResponse.BodyHandlers.ofByteArray());
-            }
-            if (answer.statusCode() == UNAVAILABLE && isUnavailable(answer)) {
+            ControlResponse answer = client.send(
+                    new ControlRequest(
+                            node,
+                            call.method(),
+                            call.path().target(),
+                            call.body(),
+                            caller.name(),
+                            call.headers(),
+                            timeout(call)),
+                    http);
+            if (answer.status() == UNAVAILABLE && isUnavailable(answer)) {
                 problems.add(node + " says: " + error(answer).reason());
                 return null;
             }
             // A node may fail after it has made the change.
-            if (answer.statusCode() == UNKNOWN || (answer.statusCode() == FAILED && call.isChange())) {
+            if (answer.status() == UNKNOWN || (answer.status() == FAILED && call.isChange())) {
                 throw new UnknownOutcomeException(error(answer).reason());
             }
             return answer;
         } catch (ConnectException | HttpConnectTimeoutException unreachable) {
             problems.add(node + " cannot be reached");
             return null;
+        } catch (InterruptedIOException stopping) {
+            throw new BrokerUnavailableException("interrupted while waiting for " + node);
         } catch (IOException lost) {
             if (call.isChange()) {
                 throw new UnknownOutcomeException(
@@ -182,41 +180,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             }
             problems.add(node + " did not answer");
             return null;
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-            throw new BrokerUnavailableException("interrupted while waiting for " + node);
         }
-    }
-
-    private static @Nullable String receiver(HttpResponse<byte[]> answer) {
-        return answer.headers().firstValue(Receivers.HEADER).orElse(null);
-    }
-
-    private HttpRequest request(String node, Call call) {
-        String user = URLEncoder.encode(caller.name(), StandardCharsets.UTF_8).replace("+", "%20");
-        String millis = Long.toString(clock.millis());
-        byte[] unique = new byte[NONCE_BYTES];
-        random.nextBytes(unique);
-        String nonce = receivers.nonce(node, unique);
-        String target = call.path().target();
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + node + target))
-                .timeout(timeout(call))
-                .method(call.method(), HttpRequest.BodyPublishers.ofByteArray(call.body()))
-                .header("Content-Type", "application/json")
-                .header(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT))
-                .header(ControlSignature.TIME_HEADER, millis)
-                .header(ControlSignature.NONCE_HEADER, nonce)
-                .header(ControlSignature.BODY_HEADER, ControlSignature.digest(call.body()))
-                .header(
-                        ControlSignature.SIGNATURE_HEADER,
-                        signature.sign(
-                                new ControlSignature.Request(call.method(), target, user, millis, nonce), call.body()));
-        if (!user.isEmpty()) {
-            request.header(ControlSignature.USER_HEADER, user);
-        }
-        // A user may type what no header can carry.
-        call.headers().forEach((name, value) -> request.header(name, value.replaceAll("[^ -~]", "?")));
-        return request.build();
     }
 
     /** The time for definitions grows with the file, because the node answers when all objects are there. */
@@ -226,37 +190,37 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return isImport ? usual.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : usual;
     }
 
-    private HttpResponse<byte[]> checked(HttpResponse<byte[]> answer) {
-        if (answer.statusCode() < 400) {
+    private ControlResponse checked(ControlResponse answer) {
+        if (answer.status() < 400) {
             return answer;
         }
         refuseWrongSecret(answer);
         throw new BrokerRefusedException(
-                answer.statusCode(), error(answer), text(answer), answer.uri().getRawPath());
+                answer.status(), error(answer), text(answer), answer.uri().getRawPath());
     }
 
-    private void refuseWrongSecret(HttpResponse<byte[]> answer) {
-        if (answer.statusCode() == 401 && error(answer).error().equals(ControlSignature.REFUSED)) {
+    private void refuseWrongSecret(ControlResponse answer) {
+        if (answer.status() == 401 && error(answer).error().equals(ControlSignature.REFUSED)) {
             throw new BrokerUnavailableException(answer.uri().getAuthority() + " does not accept this secret: "
                     + error(answer).reason());
         }
     }
 
-    private boolean isUnavailable(HttpResponse<byte[]> answer) {
+    private boolean isUnavailable(ControlResponse answer) {
         return error(answer).error().equals("unavailable");
     }
 
-    private ApiError error(HttpResponse<byte[]> answer) {
+    private ApiError error(ControlResponse answer) {
         String body = text(answer);
         try {
             Map<?, ?> fields = json.readValue(body, Map.class);
             return new ApiError(text(fields.get("error"), "error"), text(fields.get("reason"), body));
         } catch (JacksonException notJson) {
-            return new ApiError("error", body.isBlank() ? "status " + answer.statusCode() : body);
+            return new ApiError("error", body.isBlank() ? "status " + answer.status() : body);
         }
     }
 
-    private static String text(HttpResponse<byte[]> answer) {
+    private static String text(ControlResponse answer) {
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
 

@@ -1,8 +1,8 @@
 package io.leveret.admin.connection;
 
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.Rate;
 import java.time.Clock;
@@ -18,7 +18,7 @@ public record ConnectionRow(ConnectionView connection, Clock clock) {
     }
 
     public String link() {
-        return "/connections/" + Paths.encoded(connection.name());
+        return "/connections/" + PercentEncoding.encode(connection.name());
     }
 
     public String bytesReceived() {

@@ -9,6 +9,7 @@ import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
@@ -36,7 +37,7 @@ class ExchangeDeletion {
     }
 
     static String link(String vhost, String name) {
-        return PATH + "?in=" + Paths.encoded(vhost) + "&name=" + Paths.encoded(name);
+        return PATH + "?in=" + PercentEncoding.encode(vhost) + "&name=" + PercentEncoding.encode(name);
     }
 
     @GetMapping(PATH)

@@ -20,6 +20,7 @@ import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.control.PublishRequest;
@@ -67,7 +68,7 @@ class ExchangePage {
     /** A channel that publishes to the exchange. */
     public record PublisherRow(ExchangeView.Incoming by) {
         public String link() {
-            return "/channels/" + Paths.encoded(by.channel().name());
+            return "/channels/" + PercentEncoding.encode(by.channel().name());
         }
 
         public String messages() {

@@ -3,8 +3,8 @@ package io.leveret.admin.overview;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
-import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.util.Comparator;
@@ -56,7 +56,7 @@ public record PlacementRow(Shape shape, long count) {
 
     /** The list of these queues. */
     public String link() {
-        return "/cluster?copies=" + Paths.encoded(shape.key()) + "#mx-h";
+        return "/cluster?copies=" + PercentEncoding.encode(shape.key()) + "#mx-h";
     }
 
     public String rowClass() {

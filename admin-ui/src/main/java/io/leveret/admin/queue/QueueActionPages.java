@@ -13,6 +13,7 @@ import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
 import io.leveret.model.view.QueueFigures;
@@ -81,7 +82,7 @@ class QueueActionPages {
                 String answer =
                         commands.apply(QueueMutations.move(in, name, request)).body();
                 return back + "&started="
-                        + Paths.encoded(Json.parse(answer).path("id").asString(""));
+                        + PercentEncoding.encode(Json.parse(answer).path("id").asString(""));
             } catch (BrokerRefusedException refused) {
                 refusal = refused.status() == 401
                         ? "This takes the permissions to read the queue and to write to amq.default."

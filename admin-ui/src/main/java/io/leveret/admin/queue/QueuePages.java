@@ -18,6 +18,7 @@ import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.view.NodeView;
@@ -168,8 +169,8 @@ class QueuePages {
         groups.forEach(group -> leaders.merge(String.valueOf(group.queue().leader()), (long) group.count(), Long::sum));
         leaders.forEach((node, count) -> quick.add(new Quick(
                 new Pill("leader", cluster.shortName(node) + " leads " + Words.number(count), node),
-                "?leader=" + Paths.encoded(node),
-                now.equals("leader=" + Paths.encoded(node)))));
+                "?leader=" + PercentEncoding.encode(node),
+                now.equals("leader=" + PercentEncoding.encode(node)))));
         return quick;
     }
 

@@ -2,6 +2,7 @@ package io.leveret.admin.topology;
 
 import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.Words;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.Topology;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ public record Place(String vhost, Topology.Vertex vertex) {
     String pictureLink() {
         return isMissing()
                 ? null
-                : "/topology?in=" + Paths.encoded(vhost) + "&" + kind() + "=" + Paths.encoded(vertex.name());
+                : "/topology?in=" + PercentEncoding.encode(vhost) + "&" + kind() + "="
+                        + PercentEncoding.encode(vertex.name());
     }
 }

@@ -1,9 +1,9 @@
 package io.leveret.ctl.backup;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.model.PercentEncoding;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
@@ -32,7 +32,7 @@ final class BackupQueue {
     Answer ask(String action, Object body) {
         return Await.result(
                 Await.seconds(call, AWAIT_SECONDS),
-                () -> call.client().ask("POST", ControlClient.path("backup", vhost, name) + "/" + action, body),
+                () -> call.client().ask("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
                 answer -> answer.status() != UNAVAILABLE && answer.status() != NO_ANSWER);
     }
 

@@ -5,6 +5,7 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
+import io.leveret.model.PercentEncoding;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class Restore {
     }
 
     private JsonNode earlierRun() {
-        ControlClient.Answer answer = call.client().ask("GET", ControlClient.path("global-parameters", mark), null);
+        ControlClient.Answer answer = call.client().ask("GET", PercentEncoding.path("global-parameters", mark), null);
         if (answer.isMissing()) {
             return Texts.NODES.objectNode();
         }
@@ -109,7 +110,7 @@ public final class Restore {
     private void note(long id, int finished, boolean isComplete) {
         Map<String, Object> progress = Map.of("id", id, "queues", finished, "complete", isComplete);
         ControlClient.accepted(
-                call.client().ask("PUT", ControlClient.path("global-parameters", mark), Map.of("value", progress)));
+                call.client().ask("PUT", PercentEncoding.path("global-parameters", mark), Map.of("value", progress)));
     }
 
     /** Shovels and federation come last. They would put new messages between the restored ones. */

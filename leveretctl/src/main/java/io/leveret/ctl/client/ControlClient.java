@@ -1,17 +1,15 @@
 package io.leveret.ctl.client;
 
+import io.leveret.model.control.ControlRequest;
+import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
-import io.leveret.model.control.Receivers;
+import io.leveret.model.control.SignedClient;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +23,10 @@ public final class ControlClient {
     /** The reason that a node answers with when its process runs, but its broker is stopped. */
     private static final String STOPPED = "the broker on this node is stopped";
 
-    private static final int CONNECT_MILLIS = 5_000;
-    private static final int NONCE_BYTES = 18;
-
     private final NodeAddress address;
     private final Supplier<String> secret;
     private final int timeoutMillis;
-    private final SecureRandom random = new SecureRandom();
-    private final Receivers receivers = new Receivers();
+    private @Nullable SignedClient signed;
 
     /**
      * @param secret asked only for a request, because some commands need no node
@@ -85,19 +79,6 @@ public final class ControlClient {
         return ask("GET", "/node/process", null).body().path("state").asString("");
     }
 
-    /** Joins segments to a path and percent-encodes each. */
-    public static String path(String... segments) {
-        StringBuilder path = new StringBuilder();
-        for (String segment : segments) {
-            path.append('/').append(encoded(segment));
-        }
-        return path.toString();
-    }
-
-    public static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
-    }
-
     /** Returns the body of a successful answer. Any other answer makes the command fail. */
     public JsonNode get(String path) {
         return accepted(ask("GET", path, null)).body();
@@ -145,52 +126,20 @@ public final class ControlClient {
     }
 
     private Answer send(String method, String target, byte[] body, String reason) throws IOException {
-        HttpURLConnection connection = request(method, target, body, reason);
-        if (receivers.isMisdirected(
-                node(), connection.getResponseCode(), connection.getHeaderField(Receivers.HEADER))) {
-            connection = request(method, target, body, reason);
-        }
-        int status = connection.getResponseCode();
-        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            return new Answer(
-                    status,
-                    in == null ? MissingNode.getInstance() : parsed(in.readAllBytes()),
-                    ControlVersion.of(connection.getHeaderField(ControlVersion.HEADER)));
-        }
+        ControlRequest request = ControlRequest.of(
+                        address.authority(), method, target, body, Duration.ofMillis(timeoutMillis))
+                .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
+        ControlResponse response = signed().send(request, UrlTransport::send);
+        return new Answer(
+                response.status(), parsed(response.body()), ControlVersion.of(response.header(ControlVersion.HEADER)));
     }
 
-    private HttpURLConnection request(String method, String target, byte[] body, String reason) throws IOException {
-        boolean isBareIpv6 = address.host().contains(":") && !address.host().startsWith("[");
-        String host = isBareIpv6 ? "[" + address.host() + "]" : address.host();
-        HttpURLConnection connection = (HttpURLConnection) URI.create("http://" + host + ":" + address.port() + target)
-                .toURL()
-                .openConnection();
-        connection.setConnectTimeout(timeoutMillis == 0 ? CONNECT_MILLIS : Math.min(timeoutMillis, CONNECT_MILLIS));
-        connection.setReadTimeout(timeoutMillis);
-        connection.setRequestMethod(method);
-        connection.setRequestProperty(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT));
-        String millis = Long.toString(System.currentTimeMillis());
-        byte[] unique = new byte[NONCE_BYTES];
-        random.nextBytes(unique);
-        String nonce = receivers.nonce(node(), unique);
-        ControlSignature.Request request = new ControlSignature.Request(method, target, "", millis, nonce);
-        connection.setRequestProperty(ControlSignature.TIME_HEADER, millis);
-        connection.setRequestProperty(ControlSignature.NONCE_HEADER, nonce);
-        connection.setRequestProperty(ControlSignature.BODY_HEADER, ControlSignature.digest(body));
-        connection.setRequestProperty(
-                ControlSignature.SIGNATURE_HEADER, new ControlSignature(secret.get()).sign(request, body));
-        if (!reason.isEmpty()) {
-            connection.setRequestProperty("X-Reason", reason);
+    private synchronized SignedClient signed() {
+        if (signed == null) {
+            signed = new SignedClient(
+                    new ControlSignature(secret.get()), System::currentTimeMillis, new SecureRandom()::nextBytes);
         }
-        if (body.length > 0) {
-            connection.setRequestProperty("Content-Type", "application/json");
-            connection.setDoOutput(true);
-            connection.setFixedLengthStreamingMode(body.length);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body);
-            }
-        }
-        return connection;
+        return signed;
     }
 
     private static JsonNode parsed(byte[] bytes) {

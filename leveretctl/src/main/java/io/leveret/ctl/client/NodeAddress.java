@@ -56,6 +56,12 @@ public record NodeAddress(String node, String host, int port) {
         return new NodeAddress(node, host, own.isEmpty() ? byRule(node) : PORT_USUAL);
     }
 
+    /** As host:port in a URL. */
+    String authority() {
+        boolean isBareIpv6 = host.contains(":") && !host.startsWith("[");
+        return (isBareIpv6 ? "[" + host + "]" : host) + ":" + port;
+    }
+
     private static List<MemberAddress> members(Map<String, String> environment) {
         try {
             return MemberAddress.parseAll(environment.getOrDefault("LEVERET_INITIAL_MEMBERS", ""));

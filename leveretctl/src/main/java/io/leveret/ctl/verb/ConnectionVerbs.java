@@ -1,9 +1,9 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
@@ -92,7 +92,7 @@ final class ConnectionVerbs {
         int closed = 0;
         for (JsonNode connection : connections) {
             if (which.test(connection)) {
-                String path = ControlClient.path(
+                String path = PercentEncoding.path(
                         "connections", connection.path("name").asString(""));
                 if (call.client().ask("DELETE", path, null, reason).isOk()) {
                     closed++;

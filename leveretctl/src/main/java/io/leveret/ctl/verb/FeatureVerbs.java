@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -60,7 +61,7 @@ final class FeatureVerbs {
         for (JsonNode flag : flags) {
             if (!flag.path("state").asString("").equals("enabled")) {
                 String path =
-                        ControlClient.path("feature-flags", flag.path("name").asString(""), "enable");
+                        PercentEncoding.path("feature-flags", flag.path("name").asString(""), "enable");
                 ControlClient.accepted(call.client().ask("PUT", path, null));
             }
         }

@@ -6,6 +6,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -82,7 +83,7 @@ final class FederationVerbs {
                 Answer answer = call.client()
                         .ask(
                                 "POST",
-                                ControlClient.path(
+                                PercentEncoding.path(
                                         "federation-links", link.path("vhost").asString(), id, "restart"),
                                 null);
                 ControlClient.accepted(answer);

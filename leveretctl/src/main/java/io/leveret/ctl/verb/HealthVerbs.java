@@ -6,6 +6,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +87,7 @@ final class HealthVerbs {
     static Answer check(Call call, String... path) {
         List<String> segments = new ArrayList<>(List.of("health", "checks"));
         segments.addAll(List.of(path));
-        Answer answer = call.client().ask("GET", ControlClient.path(segments.toArray(String[]::new)), null);
+        Answer answer = call.client().ask("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
         return answer.status() == 503 && answer.body().has("status") ? answer : ControlClient.accepted(answer);
     }
 
@@ -278,7 +279,7 @@ final class HealthVerbs {
 
     private static void memory(Call call) {
         JsonNode memory =
-                call.client().get(ControlClient.path("nodes", call.node())).path("memory");
+                call.client().get(PercentEncoding.path("nodes", call.node())).path("memory");
         call.say("Reporting memory breakdown on node " + call.node() + "...");
         double total = Math.max(1, memory.path("total").path("rss").asDouble(1));
         List<Map.Entry<String, JsonNode>> parts = memory.properties().stream()

@@ -7,6 +7,7 @@ import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -167,7 +168,7 @@ final class ListenerVerbs {
             throw UsageFailure.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
         }
         List<JsonNode> expiring =
-                expiring(call, ControlClient.path("health", "checks", "certificate-expiration", within, unit));
+                expiring(call, PercentEncoding.path("health", "checks", "certificate-expiration", within, unit));
         call.say("Checking certificate expiration on node " + call.node() + " ...");
         String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
         if (!expiring.isEmpty()) {

@@ -5,6 +5,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -238,7 +239,7 @@ public final class ListingVerbs {
 
     /** The list. It is empty for a vhost that does not exist, as in rabbitmqctl. */
     private static JsonNode ofVhost(Call call, String kind) {
-        ControlClient.Answer answer = call.client().ask("GET", ControlClient.path(kind, call.vhost()), null);
+        ControlClient.Answer answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
         return answer.isMissing()
                 ? Texts.NODES.arrayNode()
                 : ControlClient.accepted(answer).body();

@@ -4,6 +4,7 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ final class LoginVerbs {
 
     private static void list(Call call) {
         boolean isBySource = call.has("by-source");
-        String path = ControlClient.path("auth", "attempts", call.node());
+        String path = PercentEncoding.path("auth", "attempts", call.node());
         JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
         // Scripts expect this line break.
         call.say("Listing authentication\n attempts for node \"" + call.node() + "\" ...");

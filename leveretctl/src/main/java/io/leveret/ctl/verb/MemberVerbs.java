@@ -7,6 +7,7 @@ import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
@@ -162,8 +163,9 @@ final class MemberVerbs {
         }
         JsonNode nodes = isOffline ? Texts.NODES.arrayNode() : call.client().get("/nodes");
         String name = call.addressOf(call.argument(0)).node();
-        String path =
-                isOffline ? ControlClient.path("node", "process", "members", name) : ControlClient.path("nodes", name);
+        String path = isOffline
+                ? PercentEncoding.path("node", "process", "members", name)
+                : PercentEncoding.path("nodes", name);
         if (call.has("dry-run")) {
             call.say("Listing what would be lost with node " + name + " ...");
             printLosses(call, call.client().ask("GET", path + "/only-copies", null));

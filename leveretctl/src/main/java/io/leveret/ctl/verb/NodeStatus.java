@@ -3,6 +3,7 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
+import io.leveret.model.PercentEncoding;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,7 +16,7 @@ final class NodeStatus {
 
     static void print(Call call) {
         ControlClient client = call.client();
-        JsonNode node = client.get(ControlClient.path("nodes", call.node()));
+        JsonNode node = client.get(PercentEncoding.path("nodes", call.node()));
         JsonNode overview = client.get("/overview");
         JsonNode nodes = client.get("/nodes");
         String state = client.state();

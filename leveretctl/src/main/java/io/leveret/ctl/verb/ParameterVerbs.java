@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -86,7 +87,7 @@ final class ParameterVerbs {
         Answer answer = call.client()
                 .ask(
                         "PUT",
-                        ControlClient.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
+                        PercentEncoding.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
                         value(call.argument(2)));
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
@@ -101,7 +102,7 @@ final class ParameterVerbs {
         cleared(call.client()
                 .ask(
                         "DELETE",
-                        ControlClient.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
+                        PercentEncoding.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
                         null));
     }
 
@@ -109,13 +110,13 @@ final class ParameterVerbs {
         call.client().get("/node");
         call.say("Setting global runtime parameter \"" + call.argument(0) + "\" to \"" + call.argument(1) + "\" ...");
         ControlClient.accepted(call.client()
-                .ask("PUT", ControlClient.path("global-parameters", call.argument(0)), value(call.argument(1))));
+                .ask("PUT", PercentEncoding.path("global-parameters", call.argument(0)), value(call.argument(1))));
     }
 
     private static void clearGlobal(Call call) {
         call.client().get("/node");
         call.say("Clearing global runtime parameter \"" + call.argument(0) + "\" ...");
-        cleared(call.client().ask("DELETE", ControlClient.path("global-parameters", call.argument(0)), null));
+        cleared(call.client().ask("DELETE", PercentEncoding.path("global-parameters", call.argument(0)), null));
     }
 
     private static void cleared(Answer answer) {
@@ -129,7 +130,7 @@ final class ParameterVerbs {
         Answer answer = call.client().ask("GET", "/parameters", null);
         call.say("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
         if (call.client()
-                .ask("GET", ControlClient.path("vhosts", call.vhost()), null)
+                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }

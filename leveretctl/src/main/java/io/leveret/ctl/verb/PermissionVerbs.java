@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,11 +111,11 @@ final class PermissionVerbs {
 
     /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
     private static void checkBothExist(Call call) {
-        Answer user = call.client().ask("GET", ControlClient.path("users", call.argument(0)), null);
+        Answer user = call.client().ask("GET", PercentEncoding.path("users", call.argument(0)), null);
         if (user.isMissing()) {
             throw CtlFailure.error(CtlFailure.NO_USER, "User " + call.argument(0) + " does not exist");
         }
-        Answer vhost = call.client().ask("GET", ControlClient.path("vhosts", call.vhost()), null);
+        Answer vhost = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost()), null);
         if (vhost.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
         }
@@ -130,7 +131,7 @@ final class PermissionVerbs {
                 .put("write", call.argument(2))
                 .put("read", call.argument(3));
         acceptedPatterns(
-                call.client().ask("PUT", ControlClient.path("permissions", call.vhost(), call.argument(0)), body));
+                call.client().ask("PUT", PercentEncoding.path("permissions", call.vhost(), call.argument(0)), body));
     }
 
     /** Shows an invalid regular expression as the Erlang term that scripts expect. */
@@ -156,7 +157,7 @@ final class PermissionVerbs {
                 .put("write", call.argument(2))
                 .put("read", call.argument(3));
         acceptedPatterns(call.client()
-                .ask("PUT", ControlClient.path("topic-permissions", call.vhost(), call.argument(0)), body));
+                .ask("PUT", PercentEncoding.path("topic-permissions", call.vhost(), call.argument(0)), body));
     }
 
     private static void clear(Call call) {
@@ -164,7 +165,7 @@ final class PermissionVerbs {
         call.say("Clearing permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
         acceptedOrGone(
-                call.client().ask("DELETE", ControlClient.path("permissions", call.vhost(), call.argument(0)), null));
+                call.client().ask("DELETE", PercentEncoding.path("permissions", call.vhost(), call.argument(0)), null));
     }
 
     private static void clearTopic(Call call) {
@@ -173,11 +174,11 @@ final class PermissionVerbs {
         call.say("Clearing topic permissions " + (isOne ? "on \"" + call.argument(1) + "\" " : "") + "for user \""
                 + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
-        String exchange = isOne ? ControlClient.path(call.argument(1)) : "";
+        String exchange = isOne ? PercentEncoding.path(call.argument(1)) : "";
         acceptedOrGone(call.client()
                 .ask(
                         "DELETE",
-                        ControlClient.path("topic-permissions", call.vhost(), call.argument(0)) + exchange,
+                        PercentEncoding.path("topic-permissions", call.vhost(), call.argument(0)) + exchange,
                         null));
     }
 
@@ -188,7 +189,7 @@ final class PermissionVerbs {
     }
 
     private static void listOfVhost(Call call, String kind, String words, List<String> columns) {
-        Answer answer = call.client().ask("GET", ControlClient.path("vhosts", call.vhost(), kind), null);
+        Answer answer = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
         call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
@@ -197,7 +198,7 @@ final class PermissionVerbs {
     }
 
     private static Listing listOfUser(Call call, String kind, String words, List<String> columns) {
-        Answer answer = call.client().ask("GET", ControlClient.path("users", call.argument(0), kind), null);
+        Answer answer = call.client().ask("GET", PercentEncoding.path("users", call.argument(0), kind), null);
         call.say("Listing " + words + " for user \"" + call.argument(0) + "\" ...");
         if (answer.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + call.argument(0) + "\"}");

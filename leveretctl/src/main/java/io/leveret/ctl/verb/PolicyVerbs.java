@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.util.Comparator;
@@ -96,7 +97,7 @@ final class PolicyVerbs {
         body.set("definition", parsed(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        Answer answer = call.client().ask("PUT", ControlClient.path(kind, call.vhost(), call.argument(0)), body);
+        Answer answer = call.client().ask("PUT", PercentEncoding.path(kind, call.vhost(), call.argument(0)), body);
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
@@ -115,7 +116,7 @@ final class PolicyVerbs {
     private static void clear(Call call, String kind, String word) {
         call.client().get("/node");
         call.say("Clearing " + word + " \"" + call.argument(0) + "\" on vhost \"" + call.vhost() + "\" ...");
-        Answer answer = call.client().ask("DELETE", ControlClient.path(kind, call.vhost(), call.argument(0)), null);
+        Answer answer = call.client().ask("DELETE", PercentEncoding.path(kind, call.vhost(), call.argument(0)), null);
         if (answer.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist");
         }
@@ -123,7 +124,7 @@ final class PolicyVerbs {
     }
 
     private static void list(Call call, String kind, String words) {
-        Answer answer = call.client().ask("GET", ControlClient.path(kind, call.vhost()), null);
+        Answer answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
         call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());

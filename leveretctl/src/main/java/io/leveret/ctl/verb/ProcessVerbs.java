@@ -7,6 +7,7 @@ import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ final class ProcessVerbs {
         ControlClient.Answer answer = call.client().ask("GET", "/node/runtime", null);
         if (answer.isMissing()) { // a node of release 0.2.0, which tells only while its broker runs
             return call.client()
-                    .get(ControlClient.path("nodes", call.node()))
+                    .get(PercentEncoding.path("nodes", call.node()))
                     .path("os_pid")
                     .asString("");
         }

@@ -6,6 +6,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -82,7 +83,7 @@ final class QueueVerbs {
     }
 
     private static String path(Call call, String... more) {
-        return ControlClient.path("queues", call.vhost(), call.argument(0)) + ControlClient.path(more);
+        return PercentEncoding.path("queues", call.vhost(), call.argument(0)) + PercentEncoding.path(more);
     }
 
     private static String named(Call call, String preposition) {
@@ -145,7 +146,7 @@ final class QueueVerbs {
         call.say("Rebalancing the leaders of queues ...");
         String query = Stream.of("by", "vhost-pattern", "queue-pattern")
                 .filter(call::has)
-                .map(name -> name + "=" + ControlClient.encoded(call.options().getOrDefault(name, "")))
+                .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
                 .collect(Collectors.joining("&"));
         ControlClient.accepted(
                 call.client().ask("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));

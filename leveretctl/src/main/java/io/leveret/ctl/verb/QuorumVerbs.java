@@ -1,13 +1,13 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.backup.QueuePages;
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -46,7 +46,7 @@ final class QuorumVerbs {
     }
 
     private static JsonNode queue(Call call) {
-        return call.client().get(ControlClient.path("queues", call.vhost(), call.argument(0)));
+        return call.client().get(PercentEncoding.path("queues", call.vhost(), call.argument(0)));
     }
 
     private static void status(Call call) {

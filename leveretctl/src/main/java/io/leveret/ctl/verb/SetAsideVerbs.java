@@ -8,6 +8,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -117,7 +118,7 @@ final class SetAsideVerbs {
 
     private static void discard(Call call) {
         for (JsonNode each : chosen(call)) {
-            ControlClient.accepted(call.client().ask("DELETE", LIST + ControlClient.path(id(each)), null));
+            ControlClient.accepted(call.client().ask("DELETE", LIST + PercentEncoding.path(id(each)), null));
             call.say("Deleted " + describe(each));
         }
     }
@@ -149,7 +150,7 @@ final class SetAsideVerbs {
     }
 
     private static ControlClient.Answer restore(Call call, JsonNode entry, int seconds) {
-        String path = ControlClient.path("node", "set-aside", id(entry), "restore");
+        String path = PercentEncoding.path("node", "set-aside", id(entry), "restore");
         ObjectNode first = Texts.NODES.objectNode();
         JsonNode step = call.has("queue") ? first.put("vhost", call.vhost()).put("name", call.option("queue")) : first;
         long told = 0;

@@ -6,6 +6,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -47,7 +48,7 @@ final class ShovelVerbs {
                 call.client()
                         .ask(
                                 "DELETE",
-                                ControlClient.path("parameters", "shovel", call.vhost(), call.argument(0)),
+                                PercentEncoding.path("parameters", "shovel", call.vhost(), call.argument(0)),
                                 null));
     }
 
@@ -56,7 +57,7 @@ final class ShovelVerbs {
         checked(
                 call,
                 call.client()
-                        .ask("POST", ControlClient.path("shovels", call.vhost(), call.argument(0), "restart"), null));
+                        .ask("POST", PercentEncoding.path("shovels", call.vhost(), call.argument(0), "restart"), null));
     }
 
     private static void checked(Call call, Answer answer) {

@@ -7,6 +7,7 @@ import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +50,7 @@ final class StandbyVerbs {
 
     private static void follow(Call call) {
         String vhost = call.vhost();
-        String path = ControlClient.path(vhost);
+        String path = PercentEncoding.path(vhost);
         Map<String, Object> link = new LinkedHashMap<>();
         link.put(
                 "src-uri",
@@ -59,11 +60,13 @@ final class StandbyVerbs {
         link.put("src-queue", COPIES);
         link.put("src-definitions-uri", call.argument(2));
         link.put("dest-uri", "amqp://" + path);
-        if (call.client().ask("GET", ControlClient.path("vhosts", vhost), null).isMissing()) {
-            ControlClient.accepted(call.client().ask("PUT", ControlClient.path("vhosts", vhost), Map.of()));
+        if (call.client()
+                .ask("GET", PercentEncoding.path("vhosts", vhost), null)
+                .isMissing()) {
+            ControlClient.accepted(call.client().ask("PUT", PercentEncoding.path("vhosts", vhost), Map.of()));
         }
         ControlClient.accepted(call.client()
-                .ask("PUT", ControlClient.path("parameters", "shovel", vhost, NAME), Map.of("value", link)));
+                .ask("PUT", PercentEncoding.path("parameters", "shovel", vhost, NAME), Map.of("value", link)));
         call.say("This cluster follows the other one in virtual host '" + vhost + "'. 'standby status' tells how far.");
     }
 
@@ -109,7 +112,7 @@ final class StandbyVerbs {
             Answer answer = call.client()
                     .ask(
                             "DELETE",
-                            ControlClient.path(
+                            PercentEncoding.path(
                                     "parameters",
                                     "shovel",
                                     vhost,

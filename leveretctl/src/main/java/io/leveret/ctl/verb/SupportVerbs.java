@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -139,7 +140,7 @@ final class SupportVerbs {
     }
 
     private static void environment(Call call) {
-        JsonNode node = call.client().get(ControlClient.path("nodes", call.node()));
+        JsonNode node = call.client().get(PercentEncoding.path("nodes", call.node()));
         ObjectNode known = Texts.NODES.objectNode();
         LIMITS.stream().filter(node::has).forEach(name -> known.set(name, node.path(name)));
         ObjectNode applications = Texts.NODES.objectNode().set("rabbit", known);
@@ -198,13 +199,14 @@ final class SupportVerbs {
     }
 
     private static void resetAttempts(Call call) {
-        ControlClient.accepted(call.client().ask("DELETE", ControlClient.path("auth", "attempts", call.node()), null));
+        ControlClient.accepted(
+                call.client().ask("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null));
         call.say("Reset auth attempt metrics on node " + call.node() + " ...");
     }
 
     private static void restartVhost(Call call) {
         boolean isMissing = call.client()
-                .ask("GET", ControlClient.path("vhosts", call.vhost()), null)
+                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing();
         String where = "'" + call.vhost() + "' on node '" + call.node() + "'";
         call.say("Trying to restart vhost " + where + " ...");

@@ -8,6 +8,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -122,7 +123,7 @@ final class UserVerbs {
     }
 
     private static String path(Call call) {
-        return ControlClient.path("users", call.argument(0));
+        return PercentEncoding.path("users", call.argument(0));
     }
 
     private static @Nullable JsonNode user(Call call) {
@@ -245,7 +246,7 @@ final class UserVerbs {
             return;
         }
         String user = call.options().getOrDefault("user", "guest");
-        Answer answer = call.client().ask("GET", ControlClient.path("user-limits", user), null);
+        Answer answer = call.client().ask("GET", PercentEncoding.path("user-limits", user), null);
         call.say("Listing limits for user \"" + user + "\" ...");
         JsonNode first = ControlClient.accepted(answer).body().path(0);
         call.print(first.has("value") ? Texts.sortedJson(first.path("value")) : "{}");
@@ -270,8 +271,8 @@ final class UserVerbs {
         }
         limits.properties().forEach(entry -> {
             ObjectNode body = Texts.NODES.objectNode().set("value", entry.getValue());
-            Answer answer =
-                    call.client().ask("PUT", ControlClient.path("user-limits", call.argument(0), entry.getKey()), body);
+            Answer answer = call.client()
+                    .ask("PUT", PercentEncoding.path("user-limits", call.argument(0), entry.getKey()), body);
             ControlClient.accepted(answer);
         });
     }
@@ -283,7 +284,7 @@ final class UserVerbs {
         call.say("Clearing " + (isAll ? "all limits" : "\"" + call.argument(1) + "\" limit") + " for user \"" + user
                 + "\" ...");
         for (String limit : isAll ? List.of("max-connections", "max-channels") : List.of(call.argument(1))) {
-            Answer answer = call.client().ask("DELETE", ControlClient.path("user-limits", user, limit), null);
+            Answer answer = call.client().ask("DELETE", PercentEncoding.path("user-limits", user, limit), null);
             if (!answer.isMissing()) {
                 ControlClient.accepted(answer);
             }

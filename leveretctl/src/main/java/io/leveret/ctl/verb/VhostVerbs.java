@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,13 +119,13 @@ final class VhostVerbs {
                     "tags",
                     Texts.of(List.of(call.options().getOrDefault("tags", "").split(","))));
         }
-        ControlClient.accepted(call.client().ask("PUT", ControlClient.path("vhosts", call.argument(0)), body));
+        ControlClient.accepted(call.client().ask("PUT", PercentEncoding.path("vhosts", call.argument(0)), body));
     }
 
     private static void delete(Call call) {
         call.client().get("/node");
         call.say("Deleting vhost \"" + call.argument(0) + "\" ...");
-        Answer answer = call.client().ask("DELETE", ControlClient.path("vhosts", call.argument(0)), null);
+        Answer answer = call.client().ask("DELETE", PercentEncoding.path("vhosts", call.argument(0)), null);
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.argument(0));
         }
@@ -133,7 +134,7 @@ final class VhostVerbs {
 
     private static void trace(Call call, boolean isOn) {
         call.say((isOn ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\" ...");
-        String path = ControlClient.path("vhosts", call.vhost());
+        String path = PercentEncoding.path("vhosts", call.vhost());
         if (call.client().ask("GET", path, null).isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
@@ -146,7 +147,7 @@ final class VhostVerbs {
         call.client().get("/node");
         List<String> tags = call.arguments().subList(1, call.arguments().size());
         call.say("Setting tags for virtual host \"" + call.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        String path = ControlClient.path("vhosts", call.argument(0));
+        String path = PercentEncoding.path("vhosts", call.argument(0));
         if (call.client().ask("GET", path, null).isMissing()) {
             throw CtlFailure.error(CtlFailure.DATA, "Virtual host \"" + call.argument(0) + "\" does not exist");
         }
@@ -169,14 +170,14 @@ final class VhostVerbs {
 
     private static void checkExists(Call call) {
         if (call.client()
-                .ask("GET", ControlClient.path("vhosts", call.vhost()), null)
+                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
     }
 
     private static void listLimits(Call call) {
-        String path = call.has("global") ? "/vhost-limits" : ControlClient.path("vhost-limits", call.vhost());
+        String path = call.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", call.vhost());
         Answer answer = call.client().ask("GET", path, null);
         call.say(
                 call.has("global")
@@ -215,7 +216,7 @@ final class VhostVerbs {
                 .forEach(entry -> ControlClient.accepted(call.client()
                         .ask(
                                 "PUT",
-                                ControlClient.path("vhost-limits", call.vhost(), entry.getKey()),
+                                PercentEncoding.path("vhost-limits", call.vhost(), entry.getKey()),
                                 Texts.NODES.objectNode().set("value", entry.getValue()))));
     }
 
@@ -223,7 +224,8 @@ final class VhostVerbs {
         call.client().get("/node");
         call.say("Clearing vhost \"" + call.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
-            Answer answer = call.client().ask("DELETE", ControlClient.path("vhost-limits", call.vhost(), limit), null);
+            Answer answer =
+                    call.client().ask("DELETE", PercentEncoding.path("vhost-limits", call.vhost(), limit), null);
             if (!answer.isMissing()) {
                 ControlClient.accepted(answer);
             }

@@ -72,7 +72,7 @@ public final class ControlSignature {
         return sign(request, digest(body));
     }
 
-    private String sign(Request request, String digest) {
+    String sign(Request request, String digest) {
         String text = String.join(
                 "\n",
                 SCHEME,

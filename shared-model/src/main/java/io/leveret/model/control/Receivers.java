@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * request again with a new nonce. So the first request to a node is sent twice. A nonce without a dot comes from a client
  * of an earlier version.
  *
- * <p>This class is the client's part. Any thread. Bound: one name for each address that the client uses.
+ * <p>An instance is the client's part, in {@link SignedClient}. Any thread. Bound: one name for each address that the client uses.
  */
 public final class Receivers {
     /** In every answer: the name of the process. */
@@ -25,7 +25,7 @@ public final class Receivers {
     private final Map<String, String> names = new ConcurrentHashMap<>();
 
     /** The nonce of a request to this address. */
-    public String nonce(String address, byte[] random) {
+    String nonce(String address, byte[] random) {
         return names.getOrDefault(address, "") + "."
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
@@ -36,7 +36,7 @@ public final class Receivers {
      *
      * @param name the value of the header, if there was one
      */
-    public boolean isMisdirected(String address, int status, @Nullable String name) {
+    boolean isMisdirected(String address, int status, @Nullable String name) {
         if (status != MISDIRECTED || name == null) {
             return false;
         }

@@ -1,6 +1,6 @@
 package io.leveret.admin.web.page;
 
-import io.leveret.admin.web.text.Paths;
+import io.leveret.model.PercentEncoding;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ public record PageQuery(Map<String, String> parameters) {
     public static String text(Map<String, String> parameters) {
         return parameters.entrySet().stream()
                 .filter(entry -> !entry.getValue().isEmpty())
-                .map(entry -> Paths.encoded(entry.getKey()) + "=" + Paths.encoded(entry.getValue()))
+                .map(entry -> PercentEncoding.encode(entry.getKey()) + "=" + PercentEncoding.encode(entry.getValue()))
                 .collect(Collectors.joining("&"));
     }
 }

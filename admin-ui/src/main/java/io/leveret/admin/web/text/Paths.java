@@ -1,7 +1,6 @@
 package io.leveret.admin.web.text;
 
-import java.nio.charset.StandardCharsets;
-import org.springframework.web.util.UriUtils;
+import static io.leveret.model.PercentEncoding.encode;
 
 /** Builds the addresses of pages. */
 public final class Paths {
@@ -14,12 +13,12 @@ public final class Paths {
 
     /** The page with the newest messages of a queue. */
     public static String tail(String vhost, String name) {
-        return "/queue/tail?in=" + encoded(vhost) + "&name=" + encoded(name);
+        return "/queue/tail?in=" + encode(vhost) + "&name=" + encode(name);
     }
 
     /** The page that moves the messages of a queue. */
     public static String moves(String vhost, String name) {
-        return "/queue/moves?in=" + encoded(vhost) + "&name=" + encoded(name);
+        return "/queue/moves?in=" + encode(vhost) + "&name=" + encode(name);
     }
 
     /** An exchange's page. */
@@ -30,8 +29,8 @@ public final class Paths {
     /** A name that cannot be part of a path goes into the query. */
     private static String object(String kind, String vhost, String name) {
         return isSegment(vhost) && isSegment(name)
-                ? "/" + kind + "s/" + encoded(vhost) + "/" + encoded(name)
-                : "/" + kind + "?vhost=" + encoded(vhost) + "&name=" + encoded(name);
+                ? "/" + kind + "s/" + encode(vhost) + "/" + encode(name)
+                : "/" + kind + "?vhost=" + encode(vhost) + "&name=" + encode(name);
     }
 
     private static boolean isSegment(String name) {
@@ -43,15 +42,11 @@ public final class Paths {
 
     /** The form with a policy. */
     public static String editPolicy(String path, String vhost, String name) {
-        return "/" + path + "?in=" + encoded(vhost) + "&edit=" + encoded(name) + "#edit";
+        return "/" + path + "?in=" + encode(vhost) + "&edit=" + encode(name) + "#edit";
     }
 
     /** The history of one object. */
     public static String history(String kind, String vhost, String name) {
-        return "/history?kind=" + encoded(kind) + "&vhost=" + encoded(vhost) + "&name=" + encoded(name);
-    }
-
-    public static String encoded(String text) {
-        return UriUtils.encode(text, StandardCharsets.UTF_8);
+        return "/history?kind=" + encode(kind) + "&vhost=" + encode(vhost) + "&name=" + encode(name);
     }
 }

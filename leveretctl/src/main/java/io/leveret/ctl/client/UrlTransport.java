@@ -1,0 +1,37 @@
+package io.leveret.ctl.client;
+
+import io.leveret.model.control.ControlRequest;
+import io.leveret.model.control.ControlResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+
+/** Carries the CLI's requests. {@code HttpTransport} would take longer to start than most commands run. */
+final class UrlTransport {
+    private static final int CONNECT_MILLIS = 5_000;
+
+    private UrlTransport() {}
+
+    /** A timeout of 0 means no limit. */
+    static ControlResponse send(ControlRequest request) throws IOException {
+        int timeoutMillis = (int) request.timeout().toMillis();
+        HttpURLConnection connection = (HttpURLConnection) request.uri().toURL().openConnection();
+        connection.setConnectTimeout(timeoutMillis == 0 ? CONNECT_MILLIS : Math.min(timeoutMillis, CONNECT_MILLIS));
+        connection.setReadTimeout(timeoutMillis);
+        connection.setRequestMethod(request.method());
+        request.headers().forEach(connection::setRequestProperty);
+        if (request.body().length > 0) {
+            connection.setDoOutput(true);
+            connection.setFixedLengthStreamingMode(request.body().length);
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(request.body());
+            }
+        }
+        int status = connection.getResponseCode();
+        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            return new ControlResponse(
+                    request.uri(), status, connection::getHeaderField, in == null ? new byte[0] : in.readAllBytes());
+        }
+    }
+}

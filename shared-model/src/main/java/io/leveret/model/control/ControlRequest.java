@@ -1,0 +1,36 @@
+package io.leveret.model.control;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * A request to the control API of one node.
+ *
+ * @param address as host:port
+ * @param target the path from {@code /control} on, and the query, both encoded
+ * @param body JSON, or empty
+ * @param user whose permissions apply; empty for all permissions
+ * @param timeout how long to wait for the response
+ */
+public record ControlRequest(
+        String address,
+        String method,
+        String target,
+        byte[] body,
+        String user,
+        Map<String, String> headers,
+        Duration timeout) {
+    /** A request with all permissions and no headers of its own. */
+    public static ControlRequest of(String address, String method, String target, byte[] body, Duration timeout) {
+        return new ControlRequest(address, method, target, body, "", Map.of(), timeout);
+    }
+
+    public ControlRequest withHeaders(Map<String, String> others) {
+        return new ControlRequest(address, method, target, body, user, others, timeout);
+    }
+
+    public URI uri() {
+        return URI.create("http://" + address + target);
+    }
+}
