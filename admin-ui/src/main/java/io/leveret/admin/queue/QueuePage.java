@@ -113,7 +113,7 @@ class QueuePage {
         model.addAttribute("copies", row.copies().stream().map(CopyRow::new).toList());
         model.addAttribute(
                 "effective",
-                EffectivePolicy.of(
+                PolicyExplanation.of(
                         queue,
                         policy("policies", in, queue.policy()),
                         policy("operator-policies", in, queue.operatorPolicy())));

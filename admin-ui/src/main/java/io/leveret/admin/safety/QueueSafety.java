@@ -2,6 +2,7 @@ package io.leveret.admin.safety;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.control.QueueGroup;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
@@ -12,14 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consequences for one queue if a node is lost. The rules are those of failover:
- *
- * <ol>
- *   <li>A mirror in sync becomes the leader.
- *   <li>If there is none, a running mirror becomes the leader and some messages are lost, unless {@code
- *       ha-promote-on-failure} is {@code when-synced}.
- *   <li>Otherwise the queue is unavailable until the node is back. A transient queue is lost.
- * </ol>
+ * The consequences for one queue if a node is lost. A mirror in sync becomes the leader. Without one,
+ * {@link MirroringPolicy#promotesUnsynchronised} decides between a loss of messages and an unavailable queue.
  *
  * <p>The state of the nodes overrules the metadata, which cannot change without a majority. No verdict needs the
  * statistics of the queue.
@@ -101,8 +96,6 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** The state of a copy whose node runs and serves nobody. */
     static final String NODE_PAUSED = "node paused";
 
-    private static final int QUORUM_COPIES = 3;
-
     /** Judges a queue in the present state of the nodes. */
     public static QueueSafety of(QueueView queue, ClusterState cluster) {
         return of(new QueueGroup(queue, List.of(queue.name())), cluster);
@@ -179,7 +172,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         if (cluster.brokers() < 2) {
             return Reason.ONE_NODE;
         }
-        return isQuorum() || policy().containsKey(PolicyKeys.HA_MODE) ? Reason.NO_MIRROR : Reason.NO_POLICY;
+        return mirroring() != null || policy().containsKey(PolicyKeys.HA_MODE) ? Reason.NO_MIRROR : Reason.NO_POLICY;
     }
 
     private Reason reasonOfMirrored() {
@@ -187,7 +180,8 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
             return Reason.MIRRORS_AWAY;
         }
         if (!hasHeirInSync()) {
-            boolean isAutomatic = isQuorum() || "automatic".equals(policy().get(PolicyKeys.HA_SYNC_MODE));
+            MirroringPolicy mirroring = mirroring();
+            boolean isAutomatic = mirroring != null && mirroring.isSyncAutomatic();
             return isAutomatic || isSyncing() ? Reason.SYNCING : Reason.NOT_SYNCHRONISED;
         }
         if (!cluster.hasSpareNode()) {
@@ -202,21 +196,22 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return replicas.size() < 2 && (queue.isExclusive() || (!queue.isDurable() && endsByItself));
     }
 
+    /** The leader nacks publishes while fewer copies are in sync. */
+    private long inSyncMin() {
+        MirroringPolicy mirroring = mirroring();
+        return mirroring == null ? 1 : mirroring.neededInSync(isQuorum(), cluster.brokers());
+    }
+
     private boolean isQuorum() {
         return "quorum".equals(queue.type());
     }
 
-    /** The leader nacks publishes while fewer copies are in sync. */
-    private long inSyncMin() {
+    /** As the node derives it from the same keys. */
+    private @Nullable MirroringPolicy mirroring() {
         if (isQuorum()) {
-            long copies = queue.arguments().get("x-quorum-initial-group-size") instanceof Number size
-                    ? size.longValue()
-                    : QUORUM_COPIES;
-            return Math.min(copies, cluster.nodes().size()) / 2 + 1;
+            return MirroringPolicy.ofQuorumQueue(queue.arguments());
         }
-        return !queue.isExclusive() && policy().get(PolicyKeys.HA_MIN_IN_SYNC) instanceof Number least
-                ? least.longValue()
-                : 1;
+        return queue.isExclusive() ? null : MirroringPolicy.of(policy());
     }
 
     /** The consequence if this node is lost. */
@@ -234,9 +229,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         if (hasHeirInSync()) {
             return left < inSyncMin() ? Effect.NACKS : Effect.FAILS_OVER;
         }
-        if (!heirs().isEmpty()
-                && !isQuorum()
-                && !"when-synced".equals(policy().get(PolicyKeys.HA_PROMOTE_ON_FAILURE))) {
+        if (!heirs().isEmpty() && MirroringPolicy.promotesUnsynchronised(mirroring(), false)) {
             return Effect.LOSES_MESSAGES;
         }
         return queue.isDurable() ? Effect.AWAY : Effect.GONE;

@@ -90,7 +90,8 @@ class QueueSafetyTest {
 
     @Test
     void theCopiesThatAConfirmNeedsCount() {
-        QueueView strict = with(ON_ALL, Map.of("effective_policy_definition", Map.of("ha-min-in-sync", 3)));
+        QueueView strict =
+                with(ON_ALL, Map.of("effective_policy_definition", Map.of("ha-mode", "all", "ha-min-in-sync", 3)));
         assertThat(reason(strict, WELL)).isEqualTo(Reason.NO_SPARE_COPY);
         assertThat(reason(strict, running(N1, N2))).isEqualTo(Reason.TOO_FEW_IN_SYNC);
         QueueView quorum = with(Samples.queues().get(1), Map.of("type", "quorum"));
@@ -101,7 +102,8 @@ class QueueSafetyTest {
     @Test
     void theLossOfAnyCopyThatAConfirmNeedsIsNotHarmless() {
         QueueView two = Samples.queue("q", 5, List.of(Samples.leader(N1), Samples.inSync(N2)), "ha");
-        Map<String, Object> needsTwo = Map.of("effective_policy_definition", Map.of("ha-min-in-sync", 2));
+        Map<String, Object> needsTwo =
+                Map.of("effective_policy_definition", Map.of("ha-mode", "all", "ha-min-in-sync", 2));
         for (QueueView queue : List.of(with(two, needsTwo), with(two, Map.of("type", "quorum")))) {
             List<QueueSafety> queues =
                     List.of(QueueSafety.of(queue, WELL), QueueSafety.of(with(ON_ALL, needsTwo), WELL));

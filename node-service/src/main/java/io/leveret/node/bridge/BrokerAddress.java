@@ -1,11 +1,11 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -96,8 +96,7 @@ public record BrokerAddress(
 
     /** The address of a vhost of this cluster. */
     public static BrokerAddress local(VhostName vhost) {
-        String encoded =
-                URLEncoder.encode(vhost.value(), StandardCharsets.UTF_8).replace("+", "%20");
+        String encoded = PercentEncoding.encode(vhost.value());
         return new BrokerAddress("amqp:///" + encoded, true, vhost.value(), Map.of());
     }
 

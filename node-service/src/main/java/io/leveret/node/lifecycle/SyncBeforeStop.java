@@ -1,8 +1,8 @@
 package io.leveret.node.lifecycle;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;

@@ -9,11 +9,10 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.impl.NetworkConnection;
+import io.leveret.model.PercentEncoding;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
 import io.leveret.node.runtime.DiskDeadline;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Date;
@@ -372,7 +371,7 @@ class ControlApiTest {
     }
 
     private static String escaped(String name) {
-        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        return PercentEncoding.encode(name);
     }
 
     @Test

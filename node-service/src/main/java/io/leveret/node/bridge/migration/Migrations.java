@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
@@ -10,8 +11,6 @@ import io.leveret.node.bridge.Planner;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +57,7 @@ public final class Migrations implements Planner {
     }
 
     private static List<BrokerAddress> addresses(Migration migration, VhostName vhost) {
-        String encoded =
-                URLEncoder.encode(vhost.value(), StandardCharsets.UTF_8).replace("+", "%20");
+        String encoded = PercentEncoding.encode(vhost.value());
         List<BrokerAddress> addresses = new ArrayList<>();
         for (String broker : migration.brokers()) {
             try {

@@ -1,12 +1,12 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.node.runtime.Interruption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -152,11 +152,8 @@ public final class OtherCluster {
     }
 
     private String address(String scheme, String at, JsonNode port) {
-        return scheme + "://" + encoded(user) + ":" + encoded(password) + "@" + at + ":" + port.asInt();
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return scheme + "://" + PercentEncoding.encode(user) + ":" + PercentEncoding.encode(password) + "@" + at + ":"
+                + port.asInt();
     }
 
     private static boolean isKnown(String host) {
@@ -172,7 +169,7 @@ public final class OtherCluster {
     public static String path(String... segments) {
         StringBuilder path = new StringBuilder("/api");
         for (String each : segments) {
-            path.append('/').append(encoded(each));
+            path.append('/').append(PercentEncoding.encode(each));
         }
         return path.toString();
     }

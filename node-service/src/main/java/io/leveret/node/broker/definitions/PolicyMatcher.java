@@ -1,6 +1,7 @@
 package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
@@ -50,7 +51,7 @@ public final class PolicyMatcher {
     public EffectivePolicy forQueue(QueueDefinition queue) {
         if (DelayQueue.isOne(queue)) {
             // A limit for ordinary queues would end delays early.
-            return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue));
+            return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         if (queue.isQuorum()) {
             EffectivePolicy effective = effective(queue.name().value(), Row::isForQuorumQueues);
@@ -58,7 +59,7 @@ public final class PolicyMatcher {
                     effective.policy(),
                     effective.operatorPolicy(),
                     effective.definition(),
-                    MirroringPolicy.ofQuorumQueue(queue));
+                    MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         EffectivePolicy effective = forQueue(queue.name().value());
         return queue.isExclusive() && effective.mirroring() != null

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.node.broker.definitions.DelayQueue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -50,26 +51,25 @@ public record QueueSettings(
     }
 
     /**
-     * The settings from a queue's arguments (x-…) and the merged definition of its policies. If both set a limit the
-     * lower one counts; of other settings the argument does. All values were validated when they were declared.
+     * The settings from a queue's arguments (x-…) and the merged definition of its policies. {@link PolicyPrecedence} decides between them. All values were validated when they were declared.
      */
     public static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy) {
         boolean isDeadLettering =
                 arguments.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
-        Object strategy = arguments.getOrDefault("x-dead-letter-strategy", policy.get("dead-letter-strategy"));
-        Object overflow = arguments.getOrDefault("x-overflow", policy.get("overflow"));
+        Object strategy = PolicyPrecedence.value("dead-letter-strategy", arguments, policy);
+        Object overflow = PolicyPrecedence.value("overflow", arguments, policy);
         return new QueueSettings(
-                lower(arguments.get("x-max-length"), policy.get("max-length")),
-                lower(arguments.get("x-max-length-bytes"), policy.get("max-length-bytes")),
+                limit("max-length", arguments, policy),
+                limit("max-length-bytes", arguments, policy),
                 overflowOf(overflow),
                 Boolean.TRUE.equals(arguments.get("x-single-active-consumer")),
                 (int) Math.min(PRIORITY_MAX, number(arguments.get("x-max-priority"), 0)),
-                lower(arguments.get("x-message-ttl"), policy.get("message-ttl")),
-                lower(arguments.get("x-expires"), policy.get("expires")),
+                limit("message-ttl", arguments, policy),
+                limit("expires", arguments, policy),
                 isDeadLettering,
                 isDeadLettering && "at-least-once".equals(strategy),
                 "quorum".equals(arguments.get("x-queue-type"))
-                        ? lower(arguments.get("x-delivery-limit"), policy.get("delivery-limit"))
+                        ? limit("delivery-limit", arguments, policy)
                         : NOT_COUNTED,
                 DelayQueue.isOne(arguments));
     }
@@ -81,8 +81,8 @@ public record QueueSettings(
         return "reject-publish-dlx".equals(word) ? Overflow.REJECT_PUBLISH_DLX : Overflow.DROP_HEAD;
     }
 
-    private static long lower(@Nullable Object one, @Nullable Object other) {
-        return Math.min(number(one, UNLIMITED), number(other, UNLIMITED));
+    private static long limit(String key, Map<String, Object> arguments, Map<String, Object> policy) {
+        return number(PolicyPrecedence.value(key, arguments, policy), UNLIMITED);
     }
 
     private static long number(@Nullable Object value, long otherwise) {

@@ -2,6 +2,7 @@ package io.leveret.node.broker.vhost;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -33,6 +34,6 @@ public record DeadLetterTarget(String exchange, @Nullable String routingKey, boo
     }
 
     private static @Nullable String text(QueueDefinition queue, EffectivePolicy policy, String key) {
-        return queue.arguments().get("x-" + key) instanceof String own ? own : policy.text(key);
+        return PolicyPrecedence.value(key, queue.arguments(), policy.definition()) instanceof String text ? text : null;
     }
 }

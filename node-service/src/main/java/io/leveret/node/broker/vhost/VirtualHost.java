@@ -8,6 +8,7 @@ import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,12 +186,11 @@ public final class VirtualHost {
         if (definition == null) {
             return OptionalLong.empty();
         }
-        return Stream.of(
-                        definition.arguments().get("x-" + PolicyKeys.CONSUMER_TIMEOUT),
-                        policies.forQueue(image, definition).definition().get(PolicyKeys.CONSUMER_TIMEOUT))
-                .filter(Number.class::isInstance)
-                .mapToLong(millis -> ((Number) millis).longValue())
-                .min();
+        Map<String, Object> policy = policies.forQueue(image, definition).definition();
+        return PolicyPrecedence.value(PolicyKeys.CONSUMER_TIMEOUT, definition.arguments(), policy)
+                        instanceof Number millis
+                ? OptionalLong.of(millis.longValue())
+                : OptionalLong.empty();
     }
 
     public CompletionStage<Void> bindQueue(

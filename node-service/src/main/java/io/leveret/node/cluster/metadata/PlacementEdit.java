@@ -2,7 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.model.definition.MirroringPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -250,10 +250,7 @@ final class PlacementEdit {
     }
 
     private boolean isUncleanAllowed() {
-        MirroringPolicy policy = cluster.mirroring(before.queue());
-        boolean onFailure = policy == null || policy.isPromotedOnFailure();
-        boolean onStop = policy != null && policy.isPromotedOnShutdown();
-        return onFailure && (!isStopped || onStop);
+        return MirroringPolicy.promotesUnsynchronised(cluster.mirroring(before.queue()), isStopped);
     }
 
     private boolean revive(Predicate<Replica> candidate, Promotion.Kind kind) {

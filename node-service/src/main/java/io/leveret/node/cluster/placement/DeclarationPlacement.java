@@ -1,11 +1,11 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.EffectivePolicy;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;

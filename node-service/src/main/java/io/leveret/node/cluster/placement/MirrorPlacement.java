@@ -1,7 +1,7 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;

@@ -2,8 +2,8 @@ package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterImage;

@@ -2,7 +2,7 @@ package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.ArrayList;

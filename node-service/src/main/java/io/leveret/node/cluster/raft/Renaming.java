@@ -2,7 +2,7 @@ package io.leveret.node.cluster.raft;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;

@@ -1,8 +1,9 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,7 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {
-        Object own = definition.arguments().get("x-queue-mode");
-        return "lazy".equals(own instanceof String text ? text : policy.text("queue-mode"));
+        return "lazy".equals(PolicyPrecedence.value("queue-mode", definition.arguments(), policy.definition()));
     }
 
     private static LeaderSettings leaderSettings(
@@ -35,7 +35,7 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
                     settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
-                mirroring.neededInSync(definition, nodes),
+                mirroring.neededInSync(definition.isQuorum(), nodes),
                 definition.isQuorum(),
                 mirroring.isSyncAutomatic(),
                 mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : otherwise.syncBatchMessages(),

@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
@@ -18,7 +19,6 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class BackupResource {
         if (leader == null) {
             throw ControlRefusal.unavailable("it has no leader");
         }
-        String path = PeerControl.path("backup", request.part(0), request.part(1)) + "/" + action;
+        String path = PercentEncoding.path("backup", request.part(0), request.part(1)) + "/" + action;
         if (leader.equals(resources.scope().store().localNode())) {
             return null;
         }

@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
@@ -9,7 +10,6 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
@@ -95,8 +95,8 @@ public final class ConnectionResource {
                 .forward(
                         new NodeName(connection.node()),
                         "DELETE",
-                        PeerControl.path("node", "connections", connection.name()) + "?reason="
-                                + PeerControl.encoded(reason),
+                        PercentEncoding.path("node", "connections", connection.name()) + "?reason="
+                                + PercentEncoding.encode(reason),
                         new byte[0]);
     }
 

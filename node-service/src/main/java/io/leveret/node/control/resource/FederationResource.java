@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.node.bridge.BridgePlan;
@@ -15,7 +16,6 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.view.ClusterView;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ public final class FederationResource {
                     .forward(
                             owner,
                             "POST",
-                            PeerControl.path("federation-links", vhost.value(), id, "restart"),
+                            PercentEncoding.path("federation-links", vhost.value(), id, "restart"),
                             new byte[0]);
         }
         for (Bridges.Running each : bridges().here()) {

@@ -1,12 +1,12 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.LoginAttemptsView;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.List;
@@ -53,7 +53,7 @@ public final class LoginResource {
         if (!scope.store().cluster().isLive(node)) {
             throw ControlRefusal.notFound();
         }
-        String path = PeerControl.path("auth", "attempts", node.value()) + what;
+        String path = PercentEncoding.path("auth", "attempts", node.value()) + what;
         return resources.cluster().forward(node, request.method(), path, new byte[0]);
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.control.MoveRequest;
@@ -19,7 +20,6 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
@@ -80,7 +80,7 @@ public final class MoveResource {
         if (fault != null) {
             throw ControlRefusal.badRequest(fault);
         }
-        String path = PeerControl.path("queues", request.part(0), request.part(1), "moves");
+        String path = PercentEncoding.path("queues", request.part(0), request.part(1), "moves");
         return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked));
     }
 
@@ -160,6 +160,6 @@ public final class MoveResource {
     }
 
     private static String localPath(ControlRequest request) {
-        return PeerControl.path("node", "moves", request.part(0), request.part(1));
+        return PercentEncoding.path("node", "moves", request.part(0), request.part(1));
     }
 }

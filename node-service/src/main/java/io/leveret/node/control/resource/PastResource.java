@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.PastView;
 import io.leveret.model.view.Window;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -8,7 +9,6 @@ import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.metrics.Past;
 import java.util.LinkedHashMap;
@@ -40,9 +40,10 @@ public final class PastResource {
                 .filter(node -> node.isLive() && !node.name().equals(self))
                 .map(ClusterNode::name)
                 .toList();
-        String path = PeerControl.path("node", "past", request.part(0))
+        String path = PercentEncoding.path("node", "past", request.part(0))
                 + request.query().entrySet().stream()
-                        .map(each -> PeerControl.encoded(each.getKey()) + "=" + PeerControl.encoded(each.getValue()))
+                        .map(each ->
+                                PercentEncoding.encode(each.getKey()) + "=" + PercentEncoding.encode(each.getValue()))
                         .collect(Collectors.joining("&", "?", ""));
         for (JsonNode answer : resources.cluster().glances(others, path).values()) {
             past = past.with(Json.convert(answer, PastView.class), kind(request));

@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.QueueAction;
@@ -18,7 +19,6 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.LedQueues;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
@@ -144,7 +144,7 @@ public final class QueueResource {
         }
         Map<NodeName, MirrorProgress> found = new HashMap<>();
         JsonNode told = cluster.glance(
-                leader, PeerControl.path("node", "mirrors", name.vhost().value(), name.value()));
+                leader, PercentEncoding.path("node", "mirrors", name.vhost().value(), name.value()));
         if (told != null) {
             told.properties()
                     .forEach(entry -> found.put(
@@ -203,7 +203,7 @@ public final class QueueResource {
         return cluster.forward(
                 new NodeName(node),
                 "PUT",
-                PeerControl.path("queues", name.vhost().value(), name.value()),
+                PercentEncoding.path("queues", name.vhost().value(), name.value()),
                 request.body());
     }
 
@@ -296,7 +296,7 @@ public final class QueueResource {
             return cluster.forward(
                     leader,
                     request.method(),
-                    PeerControl.path("queues", name.vhost().value(), name.value(), last),
+                    PercentEncoding.path("queues", name.vhost().value(), name.value(), last),
                     request.body());
         }
         return here.apply(cluster.scope().replicas());

@@ -1,9 +1,9 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 
 /** Lets nodes forget their rates and the earlier values of their figures. */
@@ -32,7 +32,7 @@ public final class ResetResource {
     }
 
     private Answer at(NodeName node, Delegation nodes, ControlRequest request) {
-        return nodes.at(node, request, PeerControl.path("reset", node.value()), this::here);
+        return nodes.at(node, request, PercentEncoding.path("reset", node.value()), this::here);
     }
 
     private Answer here() {

@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.SetAsideSummary;
@@ -14,7 +15,6 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.setaside.SetAside;
 import io.leveret.node.setaside.SetAsideQueue;
@@ -182,7 +182,7 @@ public final class SetAsideResource {
         QueueDefinition former = kept.queue();
         boolean isDelayed =
                 former != null && DelayQueue.isOne(former) && former.name().equals(queue.queue());
-        String path = PeerControl.path(
+        String path = PercentEncoding.path(
                 "backup", queue.queue().vhost().value(), queue.queue().value(), "restore");
         // A large message is alone on its page.
         int bytes = messages.isEmpty() ? 0 : messages.get(0).message().body().length;

@@ -1,9 +1,9 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.List;

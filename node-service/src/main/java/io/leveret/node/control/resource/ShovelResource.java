@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.bridge.shovel.Shovels;
@@ -9,7 +10,6 @@ import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 
 /** The states of the shovels. The definition of a dynamic one is a parameter of the component {@code shovel}. */
@@ -51,7 +51,11 @@ public final class ShovelResource {
         if (!owner.equals(resources.scope().store().localNode())) {
             return resources
                     .cluster()
-                    .forward(owner, "POST", PeerControl.path("shovels", vhost.value(), name, "restart"), new byte[0]);
+                    .forward(
+                            owner,
+                            "POST",
+                            PercentEncoding.path("shovels", vhost.value(), name, "restart"),
+                            new byte[0]);
         }
         if (!Await.result(bridges().restart(task))) {
             throw ControlRefusal.notFound();

@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.view.TailedMessage;
 import io.leveret.node.broker.message.Message;
@@ -10,7 +11,6 @@ import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.view.JsonProperties;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ public final class TailResource {
         QueuePlacement queue = nodes.queue(name);
         // This refuses an exclusive queue, whose messages only its connection may read.
         Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NOBODY));
-        String path = PeerControl.path("queues", request.part(0), request.part(1), "tail");
+        String path = PercentEncoding.path("queues", request.part(0), request.part(1), "tail");
         return nodes.at(nodes.leader(queue), request, path, () -> here(request, queue));
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.control.scope;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.QueueAction;
@@ -14,8 +15,6 @@ import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServletResponse;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +68,7 @@ public final class Greetings {
 
     /** As {@link #ask}, but that node asks a member of its cluster, at the address that it knows. */
     public CompletableFuture<Greeting> askThrough(String control, NodeName member) {
-        return ask(control, "?of=" + URLEncoder.encode(member.value(), StandardCharsets.UTF_8));
+        return ask(control, "?of=" + PercentEncoding.encode(member.value()));
     }
 
     private CompletableFuture<Greeting> ask(String control, String query) {
@@ -113,7 +112,7 @@ public final class Greetings {
 
     /** As sync_queue on that node. Completes within some seconds, and never fails. */
     public CompletableFuture<Boolean> synchronise(String control, QueueName queue) {
-        String path = PeerControl.path("queues", queue.vhost().value(), queue.value(), "actions");
+        String path = PercentEncoding.path("queues", queue.vhost().value(), queue.value(), "actions");
         return CompletableFuture.completedFuture(control)
                 .thenCompose(
                         address -> peers.ask(address, "POST", path, Json.bytes(Map.of("action", QueueAction.SYNC))))
@@ -122,8 +121,8 @@ public final class Greetings {
     }
 
     private static String question(String about, MemberAddress self, String clusterId) {
-        return PeerControl.path("node", "process", about, self.name().value()) + "?cluster=" + clusterId + "&control="
-                + PeerControl.encoded(self.control());
+        return PercentEncoding.path("node", "process", about, self.name().value()) + "?cluster=" + clusterId
+                + "&control=" + PercentEncoding.encode(self.control());
     }
 
     private static Greeting read(String control, PeerControl.PeerAnswer answer) {

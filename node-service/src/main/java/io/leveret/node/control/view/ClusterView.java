@@ -1,6 +1,7 @@
 package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.Window;
@@ -235,10 +236,10 @@ public final class ClusterView {
                         .collect(Collectors.joining(","));
         VhostName vhost = selection.queue == null ? selection.vhost : selection.queue.vhost();
         if (vhost != null) {
-            query += "&vhost=" + PeerControl.encoded(vhost.value());
+            query += "&vhost=" + PercentEncoding.encode(vhost.value());
         }
         if (selection.queue != null) {
-            query += "&queue=" + PeerControl.encoded(selection.queue.value());
+            query += "&queue=" + PercentEncoding.encode(selection.queue.value());
         }
         for (var each : selection.windows.entrySet()) {
             query += "&" + each.getKey().age() + "=" + each.getValue().ageSeconds();

@@ -2,6 +2,7 @@ package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.ConnectionReference;
 import io.leveret.model.view.ConsumerView;
@@ -179,8 +180,8 @@ public final class QueueViews {
 
     /** The members of a classic queue's storage status that have a meaning in Leveret. */
     private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
-        Object argument = queue.arguments().get("x-queue-mode");
-        Object mode = argument != null ? argument : policy.definition().getOrDefault("queue-mode", "default");
+        Object mode = Objects.requireNonNullElse(
+                PolicyPrecedence.value("queue-mode", queue.arguments(), policy.definition()), "default");
         MessageStats stats = report.stats();
         Map<String, Object> status = new LinkedHashMap<>();
         status.put("mode", mode);

@@ -1,8 +1,8 @@
 package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.MirroringPolicy;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -69,6 +69,6 @@ public record QuorumRisk(String reason, List<QueuePlacement> queues, boolean isL
         long left = queue.inSync().stream()
                 .filter(each -> !each.equals(node) && image.isLive(each))
                 .count();
-        return left < policy.neededInSync(definition, image.dataNodeCount());
+        return left < policy.neededInSync(definition.isQuorum(), image.dataNodeCount());
     }
 }

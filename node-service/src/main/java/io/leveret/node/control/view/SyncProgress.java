@@ -1,13 +1,13 @@
 package io.leveret.node.control.view;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
 import io.leveret.node.control.view.ClusterView.Selection;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class SyncProgress {
         Map<QueueName, Map<NodeName, MirrorProgress>> found = new HashMap<>();
         String vhost = selection.vhost() == null
                 ? ""
-                : "?vhost=" + PeerControl.encoded(selection.vhost().value());
+                : "?vhost=" + PercentEncoding.encode(selection.vhost().value());
         boolean isLeading = leaders.remove(cluster.scope().store().localNode());
         cluster.glances(leaders, "/node/mirrors" + vhost)
                 .values()

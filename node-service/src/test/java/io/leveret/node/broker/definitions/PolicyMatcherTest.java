@@ -7,6 +7,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.HaMode;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.leveret.node.cluster.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.broker.definitions.MirroringPolicy;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeLoad;
 import io.leveret.node.cluster.metadata.QueuePlacement;

@@ -1,8 +1,10 @@
 package io.leveret.admin.queue;
 
+import static io.leveret.model.definition.PolicyPrecedence.ARGUMENT_PREFIX;
+
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueView;
 import java.util.ArrayList;
@@ -14,14 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The effective value of each policy key of a queue, where it comes from, and why it applies. */
-final class EffectivePolicy {
-    /** Keys for which the smaller of argument and policy applies. For other keys the argument applies. */
-    private static final Set<String> SMALLER_WINS =
-            Set.of("message-ttl", "expires", "max-length", "max-length-bytes", "delivery-limit", "consumer-timeout");
+final class PolicyExplanation {
 
-    private static final String ARGUMENT = "x-";
-
-    private EffectivePolicy() {}
+    private PolicyExplanation() {}
 
     /**
      * A key and its value.
@@ -35,39 +32,26 @@ final class EffectivePolicy {
         Map<String, Object> effective = Objects.requireNonNullElse(queue.effectivePolicy(), Map.of());
         Set<String> keys = new TreeSet<>(effective.keySet());
         queue.arguments().keySet().stream()
-                .filter(argument -> argument.startsWith(ARGUMENT))
-                .forEach(argument -> keys.add(argument.substring(ARGUMENT.length())));
+                .filter(argument -> argument.startsWith(ARGUMENT_PREFIX))
+                .forEach(argument -> keys.add(argument.substring(ARGUMENT_PREFIX.length())));
         List<Row> rows = new ArrayList<>();
         for (String key : keys) {
             Object byPolicy = effective.get(key);
-            Object byArgument = queue.arguments().get(ARGUMENT + key);
+            Object byArgument = queue.arguments().get(ARGUMENT_PREFIX + key);
             rows.add(
-                    argumentWins(key, byArgument, byPolicy)
+                    PolicyPrecedence.isArgumentUsed(key, queue.arguments(), effective)
                             ? fromArgument(key, byArgument, byPolicy)
                             : fromPolicy(key, byArgument, byPolicy, policy, operator));
         }
         return rows;
     }
 
-    private static boolean argumentWins(String key, @Nullable Object argument, @Nullable Object policy) {
-        if (argument == null || policy == null) {
-            return argument != null;
-        }
-        if (!SMALLER_WINS.contains(key)) {
-            return true;
-        }
-        return !(argument instanceof Number one
-                && policy instanceof Number other
-                && other.longValue() < one.longValue());
-    }
-
     private static Row fromArgument(String key, @Nullable Object argument, @Nullable Object policy) {
         String why = "";
         if (policy != null) {
-            why = "the policy asks for " + text(policy)
-                    + (SMALLER_WINS.contains(key) ? "; the smaller applies" : "; the argument has precedence");
+            why = "the policy asks for " + text(policy) + inWords(PolicyPrecedence.ofArgument(key));
         }
-        return new Row(key, text(argument), "queue argument " + ARGUMENT + key, "", why);
+        return new Row(key, text(argument), "queue argument " + ARGUMENT_PREFIX + key, "", why);
     }
 
     private static Row fromPolicy(
@@ -78,11 +62,12 @@ final class EffectivePolicy {
             @Nullable PolicyView operator) {
         Object byOperator = operator == null ? null : operator.definition().get(key);
         Object byPolicy = policy == null ? null : policy.definition().get(key);
-        String why =
-                argument == null ? "" : "the queue's argument asks for " + text(argument) + "; the smaller applies";
+        String why = argument == null
+                ? ""
+                : "the queue's argument asks for " + text(argument) + inWords(PolicyPrecedence.ofArgument(key));
         if (operator != null && byOperator != null && Json.text(byOperator).equals(Json.text(value))) {
             if (byPolicy != null && !Json.text(byPolicy).equals(Json.text(value))) {
-                why = "the policy asks for " + text(byPolicy) + operatorRule(key);
+                why = "the policy asks for " + text(byPolicy) + inWords(PolicyPrecedence.ofOperatorPolicy(key));
             }
             return new Row(
                     key,
@@ -95,7 +80,7 @@ final class EffectivePolicy {
             return new Row(key, text(value), "policy", "", why);
         }
         if (byOperator != null) {
-            why = "the operator policy allows " + text(byOperator) + operatorRule(key);
+            why = "the operator policy allows " + text(byOperator) + inWords(PolicyPrecedence.ofOperatorPolicy(key));
         }
         return new Row(
                 key,
@@ -105,11 +90,13 @@ final class EffectivePolicy {
                 why);
     }
 
-    private static String operatorRule(String key) {
-        if (key.equals(PolicyKeys.HA_MODE) || key.equals(PolicyKeys.HA_PARAMS)) {
-            return "; the one with more copies applies";
-        }
-        return PolicyKeys.LIMITS.contains(key) ? "; the smaller applies" : "; the operator policy has precedence";
+    private static String inWords(PolicyPrecedence.Rule rule) {
+        return switch (rule) {
+            case LOWER -> "; the smaller applies";
+            case MORE_REPLICAS -> "; the one with more copies applies";
+            case OPERATOR_POLICY -> "; the operator policy has precedence";
+            case ARGUMENT -> "; the argument has precedence";
+        };
     }
 
     private static String text(@Nullable Object value) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class EffectivePolicyTest {
+class PolicyExplanationTest {
     private static final PolicyView POLICY = new PolicyView(
             "/", "ha", "^q", "queues", Map.of("ha-mode", "all", "max-length", 1000, "message-ttl", 200), 0);
     private static final PolicyView OPERATOR = new PolicyView("/", "cap", "", "queues", Map.of("max-length", 500), 0);
@@ -19,7 +19,7 @@ class EffectivePolicyTest {
         QueueView queue = queue(
                 Map.of("ha-mode", "all", "max-length", 500, "message-ttl", 200),
                 Map.of("x-message-ttl", 100, "x-max-priority", 5));
-        assertThat(EffectivePolicy.of(queue, POLICY, OPERATOR))
+        assertThat(PolicyExplanation.of(queue, POLICY, OPERATOR))
                 .extracting(row -> row.key() + "=" + row.value() + " from " + row.from() + ": " + row.why())
                 .containsExactly(
                         "ha-mode=all from policy ha: ",
@@ -31,7 +31,7 @@ class EffectivePolicyTest {
     @Test
     void theSmallerOfArgumentAndPolicyApplies() {
         QueueView queue = queue(Map.of("message-ttl", 200), Map.of("x-message-ttl", 300));
-        assertThat(EffectivePolicy.of(queue, POLICY, null)).singleElement().satisfies(row -> {
+        assertThat(PolicyExplanation.of(queue, POLICY, null)).singleElement().satisfies(row -> {
             assertThat(row.value()).isEqualTo("200");
             assertThat(row.why()).isEqualTo("the queue's argument asks for 300; the smaller applies");
         });

@@ -1,0 +1,95 @@
+package io.leveret.model.definition;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which value of a key applies when a policy, an operator policy and a queue argument disagree. Nodes act on these rules,
+ * and the management UI explains them. Pure.
+ */
+public final class PolicyPrecedence {
+    /** A queue argument is named like its policy key, with this prefix. */
+    public static final String ARGUMENT_PREFIX = "x-";
+
+    private PolicyPrecedence() {}
+
+    /** Which of two values applies. */
+    public enum Rule {
+        /** The lower number. */
+        LOWER,
+        /** The value that asks for more replicas. */
+        MORE_REPLICAS,
+        /** That of the operator policy. */
+        OPERATOR_POLICY,
+        /** That of the queue argument. */
+        ARGUMENT
+    }
+
+    /** The rule between a policy and an operator policy. */
+    public static Rule ofOperatorPolicy(String key) {
+        if (key.equals(PolicyKeys.HA_MODE) || key.equals(PolicyKeys.HA_PARAMS)) {
+            return Rule.MORE_REPLICAS;
+        }
+        return PolicyKeys.LIMITS.contains(key) ? Rule.LOWER : Rule.OPERATOR_POLICY;
+    }
+
+    /** The rule between a queue argument and the merged policies. */
+    public static Rule ofArgument(String key) {
+        return PolicyKeys.LIMITS.contains(key) || key.equals(PolicyKeys.CONSUMER_TIMEOUT) ? Rule.LOWER : Rule.ARGUMENT;
+    }
+
+    /** Merges the definitions of a policy and an operator policy. The result is sorted by key. */
+    public static Map<String, Object> merge(Map<String, Object> policy, Map<String, Object> operatorPolicy) {
+        Map<String, Object> merged = new TreeMap<>(policy);
+        operatorPolicy.forEach((key, value) ->
+                merged.merge(key, value, (user, operator) -> isUserKept(key, user, operator) ? user : operator));
+        if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKeys.HA_MODE))) {
+            merged.remove(PolicyKeys.HA_PARAMS); // they belong to the mode that has lost
+        }
+        return Collections.unmodifiableMap(merged);
+    }
+
+    private static boolean isUserKept(String key, Object user, Object operator) {
+        return switch (ofOperatorPolicy(key)) {
+            case LOWER -> user instanceof Number a && operator instanceof Number b && a.longValue() <= b.longValue();
+            case MORE_REPLICAS ->
+                key.equals(PolicyKeys.HA_MODE) ? rank(user) >= rank(operator) : hasLargerParams(user, operator);
+            case OPERATOR_POLICY, ARGUMENT -> false;
+        };
+    }
+
+    private static int rank(Object mode) {
+        return switch (String.valueOf(mode)) {
+            case "all" -> 3;
+            case "exactly" -> 2;
+            case "nodes" -> 1;
+            default -> 0;
+        };
+    }
+
+    /** A number of replicas wins over a list of nodes. */
+    private static boolean hasLargerParams(Object user, Object operator) {
+        if (user instanceof Number a) {
+            return !(operator instanceof Number b && b.longValue() > a.longValue());
+        }
+        return user instanceof List<?> a && operator instanceof List<?> b && a.size() > b.size();
+    }
+
+    /** The value of a key for a queue; null if neither its arguments nor its merged policies have one. */
+    public static @Nullable Object value(String key, Map<String, Object> arguments, Map<String, Object> policy) {
+        return isArgumentUsed(key, arguments, policy) ? arguments.get(ARGUMENT_PREFIX + key) : policy.get(key);
+    }
+
+    /** Whether {@link #value} comes from the queue argument. One of the wrong type does not override a policy. */
+    public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
+        Object argument = arguments.get(ARGUMENT_PREFIX + key);
+        Object byPolicy = policy.get(key);
+        if (byPolicy instanceof Number limit && ofArgument(key) == Rule.LOWER) {
+            return argument instanceof Number own && own.longValue() <= limit.longValue();
+        }
+        return byPolicy instanceof String ? argument instanceof String : argument != null;
+    }
+}
