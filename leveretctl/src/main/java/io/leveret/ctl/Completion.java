@@ -7,8 +7,8 @@ import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.CommandLineParser;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
-import io.leveret.ctl.verb.ListingVerbs;
 import io.leveret.ctl.verb.LogVerbs;
 import io.leveret.ctl.verb.Verbs;
 import io.leveret.model.PercentEncoding;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +53,10 @@ public final class Completion {
             open = null;
         } else if (word.startsWith("-")) {
             String[] parts = word.split("=", 2);
-            CommandLineParser.Option option = known().get(parts[0]);
-            open = option != null && option.hasValue() ? option.name() : null;
+            open = known().filter(each -> each.hasValue() && each.spellings().contains(parts[0]))
+                    .map(Option::name)
+                    .findFirst()
+                    .orElse(null);
             if (open != null && parts.length == 2) {
                 read(parts[1]);
             }
@@ -63,16 +66,14 @@ public final class Completion {
         }
     }
 
-    private Map<String, CommandLineParser.Option> known() {
-        return CommandLineParser.options(verb == null ? List.of() : verb.options());
+    private Stream<Option> known() {
+        return CommandLineParser.options(verb).stream();
     }
 
     /** Sorted. A name with control characters is left out, because the shell would show it. */
     List<String> candidates() {
         Collection<String> all = open == null && begun.startsWith("-")
-                ? known().keySet().stream()
-                        .filter(each -> each.startsWith("--"))
-                        .toList()
+                ? known().map(each -> "--" + each.name()).toList()
                 : values(open == null ? nextArgument() : open);
         return all.stream()
                 .filter(each -> !each.isEmpty() && each.startsWith(begun))
@@ -86,11 +87,11 @@ public final class Completion {
         if (words.isEmpty()) {
             return "command";
         }
-        if (verb == null || words.size() > verb.argumentsMax()) {
+        if (verb == null || words.size() > verb.arguments().max()) {
             return "";
         }
         List<String> names = PLACEHOLDER
-                .matcher(verb.usage().replaceAll("\\[-[^]]*]", ""))
+                .matcher(verb.arguments().synopsis())
                 .results()
                 .map(each -> each.group(1))
                 .toList();
@@ -101,7 +102,7 @@ public final class Completion {
         String vhost = options.getOrDefault("vhost", "/");
         return switch (kind) {
             case "command" -> Verbs.ALL.stream().map(Verb::name).toList();
-            case "column" -> ListingVerbs.columnsOf(words.get(0));
+            case "column" -> verb == null ? List.of() : verb.arguments().columns();
             case "formatter" -> Listing.FORMATTERS;
             case "log_level" -> LogVerbs.LEVELS;
             case "apply-to" -> List.of("all", "exchanges", "queues");

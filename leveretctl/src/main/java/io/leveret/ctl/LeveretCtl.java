@@ -10,6 +10,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.CommandLineParser;
 import io.leveret.ctl.command.Help;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.Verbs;
 import io.leveret.model.settings.RabbitMqSettings;
@@ -75,7 +76,9 @@ public final class LeveretCtl {
                 out.print(Help.of(verb, program));
                 return 0;
             }
-            verb.action().run(call(name, parts));
+            Call call = call(name, parts);
+            warnOfIgnoredOptions(verb, call);
+            verb.action().run(call);
             return 0;
         } catch (UsageFailure e) {
             err.println(String.valueOf(e.getMessage()).replace("%s", program));
@@ -88,6 +91,15 @@ public final class LeveretCtl {
         } catch (NodeUnreachable e) {
             err.println(e.getMessage());
             return CtlFailure.UNAVAILABLE;
+        }
+    }
+
+    /** Quiet commands do not warn, because scripts often parse standard error together with their output. */
+    private void warnOfIgnoredOptions(Verb verb, Call call) {
+        for (Option each : CommandLineParser.options(verb)) {
+            if (!each.hasEffect() && call.has(each.name()) && call.isVerbose()) {
+                err.println("Warning: --" + each.name() + " has no effect on '" + verb.name() + "'.");
+            }
         }
     }
 

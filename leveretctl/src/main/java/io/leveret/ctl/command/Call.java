@@ -76,9 +76,14 @@ public record Call(
         return formatter().equals("json");
     }
 
+    /** Whether informational messages are wanted. */
+    public boolean isVerbose() {
+        return !has("quiet") && !has("silent") && isForPeople();
+    }
+
     /** Prints an informational message, unless the options or the format forbid it. */
     public void say(String sentence) {
-        if (!has("quiet") && !has("silent") && isForPeople()) {
+        if (isVerbose()) {
             out.println(sentence);
         }
     }

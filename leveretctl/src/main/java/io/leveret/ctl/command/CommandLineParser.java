@@ -1,13 +1,13 @@
 package io.leveret.ctl.command;
 
 import io.leveret.ctl.client.UsageFailure;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -19,21 +19,25 @@ import picocli.CommandLine.ParseResult;
  * {@code --vhost a}, {@code --vhost=a}, {@code -p a} or {@code -qpa}. A negative number is an argument.
  */
 public final class CommandLineParser {
-    /** In the notation of {@link Verb#options}. */
-    private static final List<String> GENERAL = List.of(
-            "--node|-n=",
-            "--vhost|-p=",
-            "--timeout|-t=",
-            "--quiet|-q",
-            "--silent|-s",
-            "--longnames|-l",
-            "--help|-?|-h",
-            "--formatter=",
-            "--no-table-headers",
-            "--table-headers",
-            "--dry-run",
-            "--printer=",
-            "--erlang-cookie=");
+    /** As in rabbitmqctl, every command accepts these. A verb's own option of the same name replaces one. */
+    static final List<Option> GENERAL = List.of(
+            Option.flag("--help", "Displays the help of the command").or("-?").or("-h"),
+            Option.value("--node", "<node>", "The node to connect to").or("-n"),
+            Option.value("--timeout", "<seconds>", "The timeout of the operation; a negative value means none")
+                    .or("-t"),
+            Option.flag("--quiet", "Suppresses informational messages and warnings about options")
+                    .or("-q"),
+            Option.flag("--silent", "As --quiet, and suppresses the table header")
+                    .or("-s"),
+            Option.value("--formatter", "<formatter>", "table (default), json, csv or pretty_table"),
+            Option.flag("--no-table-headers", "Suppresses the table header"),
+            Option.flag("--table-headers", "Prints the table header (default)"),
+            Option.flag("--longnames", "Not needed: long node names always work")
+                    .or("-l"),
+            Option.ignored("--dry-run", ""),
+            Option.ignored("--vhost", "<vhost>").or("-p"),
+            Option.ignored("--printer", "<printer>"),
+            Option.ignored("--erlang-cookie", "<cookie>"));
 
     static {
         // All values are texts. Picocli would load converters for many types, and look for Groovy, at each start.
@@ -46,69 +50,75 @@ public final class CommandLineParser {
     /** The parts of a command line; options by long name. */
     public record Parts(List<String> words, Map<String, String> options) {}
 
-    /** @param name the long name, without dashes */
-    public record Option(String name, boolean hasValue) {}
-
     /** Finds the name of the command. Options that are not known yet are ignored. */
     public static String verb(String[] arguments) {
-        List<String> words = read(List.of(Verb.ANY_OPTION), arguments).words();
+        List<String> words = read(GENERAL, true, arguments).words();
         return words.isEmpty() ? "" : words.get(0);
     }
 
     /** Parses the command line of a known command. */
     public static Parts parse(Verb verb, String[] arguments) {
-        Parts parts = read(verb.options(), arguments);
+        // An unsupported command says why it fails, whatever its options are.
+        Parts parts = read(options(verb), verb.group() == Group.UNSUPPORTED, arguments);
         int count = parts.words().size() - 1;
         checkNumber(parts.options(), "priority");
         checkNumber(parts.options(), "timeout");
         if (parts.options().containsKey("help")) {
             return parts;
         }
-        if (count < verb.argumentsMin()) {
+        if (count < verb.arguments().min()) {
             throw new UsageFailure("Error (argument validation): not enough arguments.");
         }
-        if (count > verb.argumentsMax()) {
+        if (count > verb.arguments().max()) {
             throw new UsageFailure("Error (argument validation): too many arguments.");
         }
         return new Parts(parts.words().subList(1, count + 1), parts.options());
     }
 
-    /** The general options and those of a command, by each of their spellings. */
-    public static Map<String, Option> options(List<String> own) {
-        List<String> all = new ArrayList<>(GENERAL);
-        all.addAll(own);
-        all.remove(Verb.ANY_OPTION);
-        Map<String, Option> options = new HashMap<>();
-        for (String each : all) {
-            String[] spellings = each.replace("=", "").split("\\|");
-            for (String spelling : spellings) {
-                options.put(spelling, new Option(spellings[0].substring(2), each.endsWith("=")));
-            }
-        }
-        return options;
+    /** All options that a verb accepts; only the general ones for null. */
+    public static List<Option> options(@Nullable Verb verb) {
+        return verb == null
+                ? GENERAL
+                : Stream.concat(verb.options().stream(), general(verb).stream()).toList();
     }
 
-    private static Parts read(List<String> own, String[] arguments) {
+    /** The general options that a verb does not replace. */
+    static List<Option> general(Verb verb) {
+        Set<String> own = verb.options().stream().map(Option::name).collect(Collectors.toSet());
+        return GENERAL.stream().filter(each -> !own.contains(each.name())).toList();
+    }
+
+    static CommandSpec command(List<Option> options) {
+        CommandSpec command = CommandSpec.create().interpolateVariables(false);
+        options.forEach(each -> command.addOption(each.spec()));
+        return command;
+    }
+
+    private static Parts read(List<Option> known, boolean isUnknownAllowed, String[] arguments) {
         if (Stream.of(arguments).noneMatch(each -> each.startsWith("-"))) {
             return new Parts(List.of(arguments), new LinkedHashMap<>());
         }
-        Map<String, Option> known = options(own);
-        CommandLine line = new CommandLine(command(known))
+        PositionalParamSpec words = PositionalParamSpec.builder()
+                .arity("0..*")
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .build();
+        CommandLine line = new CommandLine(command(known).addPositional(words))
                 .setUnmatchedArgumentsAllowed(true)
                 .setOverwrittenOptionsAllowed(true)
                 .setTrimQuotes(false)
                 .setExpandAtFiles(false);
         try {
             ParseResult result = line.parseArgs(arguments);
-            if (!result.unmatched().isEmpty() && !own.contains(Verb.ANY_OPTION)) {
+            if (!result.unmatched().isEmpty() && !isUnknownAllowed) {
                 throw invalid(result.unmatched().get(0), "");
             }
             Map<String, String> options = new LinkedHashMap<>();
             for (OptionSpec each : result.matchedOptions()) {
-                Option option = Objects.requireNonNull(known.get(each.longestName()));
+
                 Object value = each.getValue();
                 if (!Boolean.FALSE.equals(value)) {
-                    options.put(option.name(), option.hasValue() ? String.valueOf(value) : "");
+                    options.put(each.longestName().substring(2), value instanceof String text ? text : "");
                 }
             }
             return new Parts(
@@ -119,18 +129,6 @@ public final class CommandLineParser {
         } catch (CommandLine.ParameterException e) {
             throw new UsageFailure("Error (argument validation): " + e.getMessage());
         }
-    }
-
-    private static CommandSpec command(Map<String, Option> options) {
-        CommandSpec command = CommandSpec.create().interpolateVariables(false);
-        options.forEach((spelling, option) -> command.addOption(OptionSpec.builder(spelling)
-                .type(option.hasValue() ? String.class : boolean.class)
-                .build()));
-        return command.addPositional(PositionalParamSpec.builder()
-                .arity("0..*")
-                .type(List.class)
-                .auxiliaryTypes(String.class)
-                .build());
     }
 
     private static void checkNumber(Map<String, String> options, String name) {

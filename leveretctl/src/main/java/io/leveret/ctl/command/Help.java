@@ -1,12 +1,17 @@
 package io.leveret.ctl.command;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The help texts. */
 public final class Help {
     private static final String BOLD = "\u001b[1m";
     private static final String PLAIN = "\u001b[0m";
     private static final int NAME_WIDTH = 29;
+    private static final int OPTION_WIDTH_MAX = 40;
+    private static final int WIDTH = 120;
 
     private Help() {}
 
@@ -21,11 +26,15 @@ public final class Help {
     /** All commands, by group. */
     public static String commands(List<Verb> all) {
         StringBuilder text = new StringBuilder();
-        String group = "";
+        Group group = null;
         for (Verb verb : all) {
-            if (!verb.group().equals(group)) {
+            if (verb.group() != group) {
                 group = verb.group();
-                text.append('\n').append(BOLD).append(group).append(PLAIN).append(":\n\n");
+                text.append('\n')
+                        .append(BOLD)
+                        .append(group.heading())
+                        .append(PLAIN)
+                        .append(":\n\n");
             }
             text.append(String.format("   %-" + NAME_WIDTH + "s %s%n", verb.name(), verb.summary()));
         }
@@ -34,19 +43,25 @@ public final class Help {
 
     /** The help for one command. */
     public static String of(Verb verb, String program) {
-        return "\n" + BOLD + "Usage" + PLAIN + "\n\n" + verb.usageLine(program) + "\n\n" + verb.summary() + ".\n\n"
-                + BOLD + "General Options" + PLAIN + "\n\n"
-                + "The following options are accepted by most or all commands.\n\n"
-                + "short            | long          | description\n"
-                + "-----------------|---------------|--------------------------------\n"
-                + "-?               | --help        | displays command help\n"
-                + "-n <node>        | --node <node> | connect to node <node>\n"
-                + "-t               | --timeout <n> | for commands that support it, operation timeout in seconds\n"
-                + "-q               | --quiet       | suppress informational messages\n"
-                + "-s               | --silent      | suppress informational messages\n"
-                + "                                 | and table header row\n"
-                + "-p               | --vhost       | for commands that are scoped to a virtual host,\n"
-                + "                 |               | virtual host to use\n"
-                + "                 | --formatter   | table, json, csv, pretty_table\n";
+        String columns = verb.arguments().columns().stream()
+                .sorted()
+                .map(each -> "  " + each + "\n")
+                .collect(Collectors.joining());
+        return section("Usage", verb.usageLine(program) + "\n\n" + verb.summary() + ".\n")
+                + section("Options", table(verb.options()))
+                + section("Columns", columns)
+                + section("General Options", table(CommandLineParser.general(verb)));
+    }
+
+    private static String section(String heading, String text) {
+        return text.isEmpty() ? "" : "\n" + BOLD + heading + PLAIN + "\n\n" + text;
+    }
+
+    private static String table(List<Option> options) {
+        CommandSpec command = CommandLineParser.command(options);
+        command.parser().separator(" ");
+        command.usageMessage().sortOptions(false).width(WIDTH).longOptionsMaxWidth(OPTION_WIDTH_MAX);
+        return new CommandLine.Help(command, CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+                .optionList();
     }
 }

@@ -1,31 +1,26 @@
 package io.leveret.ctl.command;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a command.
+ * The declaration of a command. Parsing, help and shell completion all follow from it.
  *
- * @param group the heading in the list of commands
- * @param usage the usage line after the command's name
- * @param options the options besides the general ones: {@code --name} for a switch, {@code --name=} for an option with
- *     a value, and {@code --name|-n} for one with a short name
- * @param argumentsMin the least number of positional arguments
- * @param argumentsMax the greatest number of positional arguments
+ * @param options besides the general ones of {@link CommandLineParser}
  */
-public record Verb(
-        String name,
-        String group,
-        String summary,
-        String usage,
-        List<String> options,
-        int argumentsMin,
-        int argumentsMax,
-        Action action) {
+public record Verb(String name, Group group, String summary, Arguments arguments, List<Option> options, Action action) {
     public static final int ANY_NUMBER = Integer.MAX_VALUE;
-    /** Allows options that the command does not know. */
-    public static final String ANY_OPTION = "--any";
+
+    /**
+     * The positional arguments.
+     *
+     * @param synopsis as in the usage line; shell completion goes by the names in angle brackets
+     * @param columns those that a listing can show; empty for other verbs
+     */
+    public record Arguments(String synopsis, int min, int max, Collection<String> columns) {}
 
     /** The code of a command. */
     @FunctionalInterface
@@ -35,27 +30,45 @@ public record Verb(
     }
 
     /** A command without arguments and options of its own. */
-    public static Verb plain(String name, String group, String summary, Action action) {
-        return new Verb(name, group, summary, "", List.of(), 0, 0, action);
+    public static Verb of(String name, Group group, String summary, Action action) {
+        return new Verb(name, group, summary, new Arguments("", 0, 0, List.of()), List.of(), action);
     }
 
-    /** A command without arguments, whose options take values. They are named as in {@code --number|-N}. */
-    public static Verb withOptions(String name, String group, String summary, Action action, String... options) {
-        String usage = Stream.of(options)
-                .map(each -> "[" + each + " <" + each.substring(2).split("\\|")[0] + ">]")
-                .collect(Collectors.joining(" "));
-        return new Verb(
-                name,
-                group,
-                summary,
-                usage,
-                Stream.of(options).map(each -> each + "=").toList(),
-                0,
-                0,
-                action);
+    /** The verb with this name; null if there is none. */
+    public static @Nullable Verb find(List<Verb> verbs, String name) {
+        return verbs.stream()
+                .filter(verb -> verb.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** @param synopsis a placeholder for each required argument, such as {@code <name> <value>} */
+    public Verb withArguments(String synopsis) {
+        int count = synopsis.split("<", -1).length - 1;
+        return withArguments(synopsis, count, count);
+    }
+
+    /** For arguments that are optional or repeated. */
+    public Verb withArguments(String synopsis, int min, int max) {
+        return new Verb(name, group, summary, new Arguments(synopsis, min, max, List.of()), options, action);
+    }
+
+    /** For a listing whose arguments select some of these columns. */
+    public Verb withColumns(Collection<String> columns) {
+        return new Verb(name, group, summary, new Arguments("[<column> ...]", 0, ANY_NUMBER, columns), options, action);
+    }
+
+    public Verb withOptions(Option... own) {
+        return new Verb(name, group, summary, arguments, List.of(own), action);
     }
 
     public String usageLine(String program) {
-        return program + " [--node <node>] [--longnames] [--quiet] " + name + (usage.isEmpty() ? "" : " " + usage);
+        return Stream.of(
+                        Stream.of(program, "[--node <node>] [--longnames] [--quiet]", name),
+                        options.stream().filter(Option::hasEffect).map(Option::synopsis),
+                        Stream.of(arguments.synopsis()))
+                .flatMap(part -> part)
+                .collect(Collectors.joining(" "))
+                .strip();
     }
 }

@@ -8,6 +8,8 @@ import io.leveret.ctl.backup.Restore;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.io.IOException;
@@ -24,7 +26,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that copy a running cluster to a folder, and a folder into a new cluster. */
 final class BackupVerbs {
-    private static final String GROUP = "Backup";
     private static final String BACKUP_AGAIN =
             "The backup is incomplete. Run it again into an empty folder; --queue-pattern can leave the queue out.";
 
@@ -32,24 +33,30 @@ final class BackupVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "backup",
-                        GROUP,
-                        "Copies the definitions and messages of the running cluster to a new folder",
-                        "<folder> [--vhost-pattern <pattern>] [--queue-pattern <pattern>] [--no-messages]",
-                        List.of("--vhost-pattern=", "--queue-pattern=", "--no-messages"),
-                        1,
-                        1,
-                        call -> run(call, BackupVerbs::backup)),
-                new Verb(
-                        "restore",
-                        GROUP,
-                        "Puts a backup into a new cluster",
-                        "<folder> [--verify-only]",
-                        List.of("--verify-only"),
-                        1,
-                        1,
-                        call -> run(call, BackupVerbs::restore)));
+                Verb.of(
+                                "backup",
+                                Group.BACKUP,
+                                "Copies the definitions and messages of the running cluster to a new folder",
+                                call -> run(call, BackupVerbs::backup))
+                        .withArguments("<folder>")
+                        .withOptions(
+                                Option.value(
+                                        "--vhost-pattern",
+                                        "<pattern>",
+                                        "Saves messages only of the virtual hosts that match this regular expression"),
+                                Option.value(
+                                        "--queue-pattern",
+                                        "<pattern>",
+                                        "Saves messages only of the queues that match this regular expression"),
+                                Option.flag("--no-messages", "Saves only the definitions")),
+                Verb.of(
+                                "restore",
+                                Group.BACKUP,
+                                "Puts a backup into a new cluster",
+                                call -> run(call, BackupVerbs::restore))
+                        .withArguments("<folder>")
+                        .withOptions(Option.flag(
+                                "--verify-only", "Verifies the checksums of the backup, and restores nothing")));
     }
 
     /** A command that uses the files of a backup. */

@@ -2,6 +2,8 @@ package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -10,40 +12,35 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that close connections. */
 final class ConnectionVerbs {
-    private static final String GROUP = "Operations";
 
     private ConnectionVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "close_all_connections",
-                        GROUP,
-                        "Instructs the broker to close all connections for the" + " specified vhost or entire node",
-                        "[--vhost <vhost> --limit <limit>] [-n <node> --global] [--per-connection-delay <delay>]"
-                                + " <explanation>",
-                        List.of("--global", "--limit=", "--per-connection-delay="),
-                        1,
-                        1,
-                        ConnectionVerbs::closeAll),
-                new Verb(
-                        "close_all_user_connections",
-                        GROUP,
-                        "Instructs the broker to close all connections of the specified user",
-                        "<username> <explanation>",
-                        List.of(),
-                        2,
-                        2,
-                        ConnectionVerbs::closeOfUser),
-                new Verb(
-                        "close_connection",
-                        GROUP,
-                        "Instructs the broker to close the connection with this pid or name",
-                        "<connection pid> <explanation>",
-                        List.of(),
-                        2,
-                        2,
-                        ConnectionVerbs::close));
+                Verb.of(
+                                "close_all_connections",
+                                Group.OPERATIONS,
+                                "Instructs the broker to close all connections for the"
+                                        + " specified vhost or entire node",
+                                ConnectionVerbs::closeAll)
+                        .withArguments("<explanation>")
+                        .withOptions(
+                                Option.VHOST,
+                                Option.flag("--global", "Closes the connections of all nodes"),
+                                Option.ignored("--limit", "<limit>"),
+                                Option.ignored("--per-connection-delay", "<delay>")),
+                Verb.of(
+                                "close_all_user_connections",
+                                Group.OPERATIONS,
+                                "Instructs the broker to close all connections of the specified user",
+                                ConnectionVerbs::closeOfUser)
+                        .withArguments("<username> <explanation>"),
+                Verb.of(
+                                "close_connection",
+                                Group.OPERATIONS,
+                                "Instructs the broker to close the connection with this pid or name",
+                                ConnectionVerbs::close)
+                        .withArguments("<connection pid> <explanation>"));
     }
 
     private static void close(Call call) {

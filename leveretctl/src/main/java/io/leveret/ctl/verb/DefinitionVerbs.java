@@ -5,6 +5,8 @@ import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
@@ -25,7 +27,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that export and import definitions. */
 final class DefinitionVerbs {
-    private static final String GROUP = "Definitions";
     private static final Pattern NO_VHOST = Pattern.compile("(?i)v(?:irtual )?host '([^']*)' does not exist");
 
     private static final int PROGRESS_SECONDS = 2;
@@ -37,24 +38,20 @@ final class DefinitionVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "export_definitions",
-                        GROUP,
-                        "Exports definitions in JSON",
-                        "<file_path | \"-\"> [--format <json | erlang>] [--timeout <timeout>]",
-                        List.of("--format="),
-                        1,
-                        1,
-                        DefinitionVerbs::export),
-                new Verb(
-                        "import_definitions",
-                        GROUP,
-                        "Imports definitions in JSON",
-                        "<file_path | \"-\"> [--format <json | erlang>] [--skip-if-unchanged] [--dry-run] [--report] [--timeout <timeout>]",
-                        List.of("--format=", "--skip-if-unchanged", "--dry-run", "--report"),
-                        0,
-                        1,
-                        DefinitionVerbs::importFile));
+                Verb.of("export_definitions", Group.DEFINITIONS, "Exports definitions in JSON", DefinitionVerbs::export)
+                        .withArguments("<file_path | \"-\">")
+                        .withOptions(Option.value("--format", "<format>", "Only json is supported")),
+                Verb.of(
+                                "import_definitions",
+                                Group.DEFINITIONS,
+                                "Imports definitions in JSON",
+                                DefinitionVerbs::importFile)
+                        .withArguments("[<file_path | \"-\">]", 0, 1)
+                        .withOptions(
+                                Option.flag("--dry-run", "Reports what the import would do, and changes nothing"),
+                                Option.flag("--report", "Reports the result for each object"),
+                                Option.ignored("--format", "<format>"),
+                                Option.ignored("--skip-if-unchanged", "")));
     }
 
     private static void export(Call call) {

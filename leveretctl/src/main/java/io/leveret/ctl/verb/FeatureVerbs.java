@@ -3,6 +3,7 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -13,31 +14,20 @@ import tools.jackson.databind.JsonNode;
 
 /** The commands for feature flags. */
 final class FeatureVerbs {
-    private static final String GROUP = "Feature flags";
     private static final Set<String> COLUMNS = Set.of("name", "state", "stability", "provided_by", "desc", "doc_url");
 
     private FeatureVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "enable_feature_flag",
-                        GROUP,
-                        "Enables a feature flag, or names the nodes that are too old for it",
-                        "<all | feature_flag>",
-                        List.of(),
-                        1,
-                        1,
-                        FeatureVerbs::enable),
-                new Verb(
-                        "list_feature_flags",
-                        GROUP,
-                        "Lists feature flags",
-                        "[--no-table-headers] [<column> ...]",
-                        List.of(),
-                        0,
-                        Verb.ANY_NUMBER,
-                        FeatureVerbs::list));
+                Verb.of(
+                                "enable_feature_flag",
+                                Group.FEATURE_FLAGS,
+                                "Enables a feature flag, or names the nodes that are too old for it",
+                                FeatureVerbs::enable)
+                        .withArguments("<all | feature_flag>"),
+                Verb.of("list_feature_flags", Group.FEATURE_FLAGS, "Lists feature flags", FeatureVerbs::list)
+                        .withColumns(COLUMNS));
     }
 
     private static void list(Call call) {

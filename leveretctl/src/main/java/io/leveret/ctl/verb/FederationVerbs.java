@@ -4,7 +4,9 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -15,8 +17,6 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Commands for federation links. {@code set_parameter federation-upstream} and a policy create them. */
 final class FederationVerbs {
-    private static final String GROUP = "Federation plugin";
-    private static final String ONLY_DOWN = "only-down";
     /** The columns, and the fields of the API. */
     private static final Map<String, String> COLUMNS = new TreeMap<>(Map.ofEntries(
             Map.entry("consumer_tag", "consumer_tag"),
@@ -38,31 +38,25 @@ final class FederationVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "federation_status",
-                        GROUP,
-                        "Displays federation link status",
-                        "[--only-down]",
-                        List.of("--" + ONLY_DOWN),
-                        0,
-                        0,
-                        FederationVerbs::status),
-                new Verb(
-                        "restart_federation_link",
-                        GROUP,
-                        "Restarts a running federation link",
-                        "<link_id>",
-                        List.of(),
-                        1,
-                        1,
-                        FederationVerbs::restart));
+                Verb.of(
+                                "federation_status",
+                                Group.FEDERATION,
+                                "Displays federation link status",
+                                FederationVerbs::status)
+                        .withOptions(Option.flag("--only-down", "Lists only the links that are not running")),
+                Verb.of(
+                                "restart_federation_link",
+                                Group.FEDERATION,
+                                "Restarts a running federation link",
+                                FederationVerbs::restart)
+                        .withArguments("<link_id>"));
     }
 
     private static void status(Call call) {
         call.say("Listing federation links on node " + call.node() + "...");
         Listing listing = new Listing(call, List.copyOf(COLUMNS.keySet()));
         for (JsonNode link : call.client().get("/federation-links")) {
-            if (call.has(ONLY_DOWN) && link.path("status").asString().equals("running")) {
+            if (call.has("only-down") && link.path("status").asString().equals("running")) {
                 continue;
             }
             Map<String, JsonNode> row = new TreeMap<>();

@@ -4,6 +4,7 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -18,60 +19,71 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Health checks for monitoring, and commands that show a node's alarms, ports and memory. */
 final class HealthVerbs {
-    private static final String GROUP = "Monitoring, observability and health checks";
     private static final double GIGABYTE = 1e9;
-
-    private static final List<Verb> VERBS = List.of(
-            Verb.plain("alarms", GROUP, "Lists resource alarms (local or cluster-wide)", HealthVerbs::alarms),
-            Verb.plain(
-                    "check_alarms",
-                    GROUP,
-                    "Health check that exits with a non-zero code if any alarm is in effect anywhere in the cluster",
-                    call -> checkAlarms(call, true)),
-            Verb.plain(
-                    "check_if_node_is_mirror_sync_critical",
-                    GROUP,
-                    "Health check that exits with a non-zero code if a mirrored queue would be left without a mirror in sync",
-                    HealthVerbs::checkMirrors),
-            Verb.plain(
-                    "check_if_node_is_quorum_critical",
-                    GROUP,
-                    "Health check that exits with a non-zero code if the cluster or a queue would lose its quorum without the node",
-                    HealthVerbs::checkQuorum),
-            Verb.plain(
-                    "check_local_alarms",
-                    GROUP,
-                    "Health check that exits with a non-zero code if an alarm is in effect on the node",
-                    call -> checkAlarms(call, false)),
-            argument("check_port_listener", "<port>", "Health check of one port", HealthVerbs::checkPort),
-            argument(
-                    "check_protocol_listener",
-                    "<protocol>",
-                    "Health check of one protocol",
-                    HealthVerbs::checkProtocol),
-            Verb.plain("check_running", GROUP, "Health check that the broker runs", HealthVerbs::checkRunning),
-            Verb.plain(
-                    "check_virtual_hosts",
-                    GROUP,
-                    "Health check that every vhost runs on the node",
-                    call -> passed(
-                            call,
-                            "Checking if all vhosts are running on node " + call.node() + " ...",
-                            "Node " + call.node() + " reported all vhosts as running")),
-            Verb.plain("is_booting", GROUP, "Says whether the broker is starting", HealthVerbs::isBooting),
-            Verb.plain("is_running", GROUP, "Says whether the broker runs", HealthVerbs::isRunning),
-            Verb.plain("listeners", GROUP, "Lists the ports of the node", HealthVerbs::listeners),
-            Verb.plain("memory_breakdown", GROUP, "Says what the node uses its memory for", HealthVerbs::memory),
-            Verb.plain("server_version", GROUP, "Says which version the node speaks", HealthVerbs::version));
 
     private HealthVerbs() {}
 
     static List<Verb> all() {
-        return VERBS;
-    }
-
-    private static Verb argument(String name, String usage, String summary, Verb.Action action) {
-        return new Verb(name, GROUP, summary, usage, List.of(), 1, 1, action);
+        return List.of(
+                Verb.of(
+                        "alarms",
+                        Group.MONITORING,
+                        "Lists resource alarms (local or cluster-wide)",
+                        HealthVerbs::alarms),
+                Verb.of(
+                        "check_alarms",
+                        Group.MONITORING,
+                        "Health check that exits with a non-zero code if any alarm is in effect anywhere in the cluster",
+                        call -> checkAlarms(call, true)),
+                Verb.of(
+                        "check_if_node_is_mirror_sync_critical",
+                        Group.MONITORING,
+                        "Health check that exits with a non-zero code if a mirrored queue would be left without a mirror in sync",
+                        HealthVerbs::checkMirrors),
+                Verb.of(
+                        "check_if_node_is_quorum_critical",
+                        Group.MONITORING,
+                        "Health check that exits with a non-zero code if the cluster or a queue would lose its quorum without the node",
+                        HealthVerbs::checkQuorum),
+                Verb.of(
+                        "check_local_alarms",
+                        Group.MONITORING,
+                        "Health check that exits with a non-zero code if an alarm is in effect on the node",
+                        call -> checkAlarms(call, false)),
+                Verb.of("check_port_listener", Group.MONITORING, "Health check of one port", HealthVerbs::checkPort)
+                        .withArguments("<port>"),
+                Verb.of(
+                                "check_protocol_listener",
+                                Group.MONITORING,
+                                "Health check of one protocol",
+                                HealthVerbs::checkProtocol)
+                        .withArguments("<protocol>"),
+                Verb.of(
+                        "check_running",
+                        Group.MONITORING,
+                        "Health check that the broker runs",
+                        HealthVerbs::checkRunning),
+                Verb.of(
+                        "check_virtual_hosts",
+                        Group.MONITORING,
+                        "Health check that every vhost runs on the node",
+                        call -> passed(
+                                call,
+                                "Checking if all vhosts are running on node " + call.node() + " ...",
+                                "Node " + call.node() + " reported all vhosts as running")),
+                Verb.of("is_booting", Group.MONITORING, "Says whether the broker is starting", HealthVerbs::isBooting),
+                Verb.of("is_running", Group.MONITORING, "Says whether the broker runs", HealthVerbs::isRunning),
+                Verb.of("listeners", Group.MONITORING, "Lists the ports of the node", HealthVerbs::listeners),
+                Verb.of(
+                        "memory_breakdown",
+                        Group.MONITORING,
+                        "Says what the node uses its memory for",
+                        HealthVerbs::memory),
+                Verb.of(
+                        "server_version",
+                        Group.MONITORING,
+                        "Says which version the node speaks",
+                        HealthVerbs::version));
     }
 
     private static ObjectNode result(Call call) {

@@ -5,6 +5,8 @@ import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -24,7 +26,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that try, close and open the ports of a node, and show what it has for TLS. */
 final class ListenerVerbs {
-    private static final String GROUP = "Monitoring, observability and health checks";
     private static final int CONNECT_MILLIS = 5_000;
     private static final String EVER = "/health/checks/certificate-expiration/1000/years";
 
@@ -32,56 +33,45 @@ final class ListenerVerbs {
 
     static List<Verb> all() {
         return List.of(
-                Verb.plain(
+                Verb.of(
                         "certificates",
-                        GROUP,
+                        Group.MONITORING,
                         "Displays the certificates of every listener with TLS",
                         ListenerVerbs::certificates),
-                new Verb(
-                        "check_certificate_expiration",
-                        GROUP,
-                        "Health check of the certificates' expiration dates",
-                        "[--within <period>] [--unit <days | weeks | months | years>]",
-                        List.of("--within=", "--unit="),
-                        0,
-                        0,
-                        ListenerVerbs::checkExpiration),
-                new Verb(
-                        "check_port_connectivity",
-                        GROUP,
-                        "Health check that connects to every port of the node",
-                        "[--address <address>]",
-                        List.of("--address="),
-                        0,
-                        0,
-                        ListenerVerbs::connect),
-                new Verb(
-                        "cipher_suites",
-                        GROUP,
-                        "Lists cipher suites for TLS",
-                        "[--all] [--format <format>]",
-                        List.of("--all", "--format="),
-                        0,
-                        0,
-                        call -> parameters(call, "cipher suites", SSLParameters::getCipherSuites)),
-                Verb.plain(
+                Verb.of(
+                                "check_certificate_expiration",
+                                Group.MONITORING,
+                                "Health check of the certificates' expiration dates",
+                                ListenerVerbs::checkExpiration)
+                        .withOptions(
+                                Option.value("--within", "<period>", "The number of units to look ahead (default: 4)"),
+                                Option.value("--unit", "<unit>", "days, weeks (default), months or years")),
+                Verb.of(
+                                "check_port_connectivity",
+                                Group.MONITORING,
+                                "Health check that connects to every port of the node",
+                                ListenerVerbs::connect)
+                        .withOptions(Option.value(
+                                "--address", "<address>", "The host to connect to for listeners on all interfaces")),
+                Verb.of(
+                                "cipher_suites",
+                                Group.MONITORING,
+                                "Lists cipher suites for TLS",
+                                call -> parameters(call, "cipher suites", SSLParameters::getCipherSuites))
+                        .withOptions(Option.ignored("--all", ""), Option.ignored("--format", "<format>")),
+                Verb.of(
                         "tls_versions",
-                        GROUP,
+                        Group.MONITORING,
                         "Lists TLS versions",
-                        call -> parameters(call, "TLS versions", ListenerVerbs::versions)));
-    }
-
-    static List<Verb> operations() {
-        String group = "Operations";
-        return List.of(
-                Verb.plain(
+                        call -> parameters(call, "TLS versions", ListenerVerbs::versions)),
+                Verb.of(
                         "suspend_listeners",
-                        group,
+                        Group.OPERATIONS,
                         "Closes the ports for AMQP. Connections stay",
                         call -> change(call, "suspend", "no longer accept client connections!")),
-                Verb.plain(
+                Verb.of(
                         "resume_listeners",
-                        group,
+                        Group.OPERATIONS,
                         "Opens the ports for AMQP again",
                         call -> change(call, "resume", "now accept client connections")));
     }

@@ -2,11 +2,12 @@ package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
-    private static final String GROUP = "Monitoring, observability and health checks";
-    private static final String COLUMNS_USAGE =
-            "[--vhost <vhost>] [--no-table-headers] [<column> ...] [--timeout <timeout>]";
     private static final Set<String> QUEUE_COLUMNS = Set.of(
             "arguments",
             "auto_delete",
@@ -127,103 +125,44 @@ public final class ListingVerbs {
             "activity_status",
             "arguments");
 
-    private static final List<Verb> VERBS = List.of(
-            new Verb(
-                    "list_bindings",
-                    GROUP,
-                    "Lists all bindings on a vhost",
-                    COLUMNS_USAGE,
-                    List.of(),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::bindings),
-            new Verb(
-                    "list_channels",
-                    GROUP,
-                    "Lists all channels in the node",
-                    "[--no-table-headers] [<column> ...]",
-                    List.of(),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::channels),
-            new Verb(
-                    "list_connections",
-                    GROUP,
-                    "Lists AMQP 0.9.1 connections for the node",
-                    "[--no-table-headers] [<column> ...] [--timeout <timeout>]",
-                    List.of(),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::connections),
-            new Verb(
-                    "list_consumers",
-                    GROUP,
-                    "Lists all consumers for a vhost",
-                    COLUMNS_USAGE,
-                    List.of(),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::consumers),
-            new Verb(
-                    "list_exchanges",
-                    GROUP,
-                    "Lists exchanges",
-                    COLUMNS_USAGE,
-                    List.of(),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::exchanges),
-            new Verb(
-                    "list_queues",
-                    GROUP,
-                    "Lists queues and their properties",
-                    "[--vhost <vhost>] [--online] [--offline] [--local] [--no-table-headers] [<column>, ...]"
-                            + " [--timeout <timeout>]",
-                    List.of("--online", "--offline", "--local"),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::queues),
-            new Verb(
-                    "list_unresponsive_queues",
-                    GROUP,
-                    "Tests queues to respond within timeout. Lists those which did not respond",
-                    "[--local] [--queue-timeout <milliseconds>] [<column> ...]",
-                    List.of("--local", "--queue-timeout="),
-                    0,
-                    Verb.ANY_NUMBER,
-                    ListingVerbs::unresponsive),
-            Verb.plain(
-                    "ping",
-                    GROUP,
-                    "Checks that the node process is up and that the CLI tool can authenticate",
-                    NodeVerbs::ping),
-            new Verb(
-                    "status",
-                    GROUP,
-                    "Displays status of a node",
-                    "[--unit <unit>] [--timeout <timeout>]",
-                    List.of("--unit="),
-                    0,
-                    0,
-                    NodeStatus::print));
-
     private ListingVerbs() {}
 
     static List<Verb> all() {
-        return VERBS;
-    }
-
-    /** The columns that a command can list. */
-    public static Collection<String> columnsOf(String verb) {
-        return switch (verb) {
-            case "list_queues", "list_unresponsive_queues" -> QUEUE_COLUMNS;
-            case "list_exchanges" -> EXCHANGE_COLUMNS;
-            case "list_bindings" -> BINDING_COLUMNS;
-            case "list_connections" -> CONNECTION_COLUMNS;
-            case "list_channels" -> CHANNEL_COLUMNS;
-            case "list_consumers" -> CONSUMER_COLUMNS;
-            default -> List.of();
-        };
+        return List.of(
+                Verb.of("list_bindings", Group.MONITORING, "Lists all bindings on a vhost", ListingVerbs::bindings)
+                        .withColumns(BINDING_COLUMNS)
+                        .withOptions(Option.VHOST),
+                Verb.of("list_channels", Group.MONITORING, "Lists all channels in the node", ListingVerbs::channels)
+                        .withColumns(CHANNEL_COLUMNS),
+                Verb.of(
+                                "list_connections",
+                                Group.MONITORING,
+                                "Lists AMQP 0.9.1 connections for the node",
+                                ListingVerbs::connections)
+                        .withColumns(CONNECTION_COLUMNS),
+                Verb.of("list_consumers", Group.MONITORING, "Lists all consumers for a vhost", ListingVerbs::consumers)
+                        .withColumns(CONSUMER_COLUMNS)
+                        .withOptions(Option.VHOST),
+                Verb.of("list_exchanges", Group.MONITORING, "Lists exchanges", ListingVerbs::exchanges)
+                        .withColumns(EXCHANGE_COLUMNS)
+                        .withOptions(Option.VHOST),
+                Verb.of("list_queues", Group.MONITORING, "Lists queues and their properties", ListingVerbs::queues)
+                        .withColumns(QUEUE_COLUMNS)
+                        .withOptions(
+                                Option.VHOST,
+                                Option.flag("--online", "Lists only the queues that are running"),
+                                Option.flag("--offline", "Lists only the queues that are down or stopped"),
+                                Option.flag("--local", "Lists only the queues whose leader is on the target node")),
+                Verb.of(
+                                "list_unresponsive_queues",
+                                Group.MONITORING,
+                                "Tests queues to respond within timeout. Lists those which did not respond",
+                                ListingVerbs::unresponsive)
+                        .withColumns(QUEUE_COLUMNS)
+                        .withOptions(
+                                Option.VHOST,
+                                Option.ignored("--local", ""),
+                                Option.ignored("--queue-timeout", "<milliseconds>")));
     }
 
     private static void rows(

@@ -5,6 +5,8 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
@@ -19,48 +21,46 @@ import tools.jackson.databind.JsonNode;
 public final class LogVerbs {
     public static final List<String> LEVELS = List.of("debug", "info", "warning", "error", "critical", "none");
 
-    private static final String GROUP = "Log and events";
     private static final Map<String, String> NAMES_OF_NODE =
             Map.of("warning", "warn", "critical", "error", "none", "off");
     private static final int LINES = 50;
+    private static final Option DURATION = Option.value(
+                    "--duration", "<seconds>", "How long to stream (default: infinity)")
+            .or("-d");
 
     private LogVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "log_location",
-                        GROUP,
-                        "Shows where the log of a node is",
-                        "[--all|-a]",
-                        List.of("--all|-a"),
-                        0,
-                        0,
-                        LogVerbs::location),
-                Verb.withOptions("log_tail", GROUP, "Prints the last lines of the log", LogVerbs::tail, "--number|-N"),
-                Verb.withOptions(
-                        "log_tail_stream",
-                        GROUP,
-                        "Prints new lines of the log, for some seconds or until it is interrupted",
-                        LogVerbs::stream,
-                        "--duration|-d"),
-                Verb.plain("rotate_logs", GROUP, "Lets the log go on in an empty file", LogVerbs::rotate),
-                new Verb(
-                        "set_log_level",
-                        GROUP,
-                        "Sets the level of the log until the process ends",
-                        "<log_level>",
-                        List.of(),
-                        1,
-                        1,
-                        LogVerbs::setLevel),
-                Verb.withOptions(
-                        "consume_event_stream",
-                        GROUP,
-                        "Prints the events of a node as JSON, one on each line",
-                        LogVerbs::events,
-                        "--duration|-d",
-                        "--pattern"));
+                Verb.of("log_location", Group.LOGS, "Shows where the log of a node is", LogVerbs::location)
+                        .withOptions(Option.ignored("--all", "").or("-a")),
+                Verb.of("log_tail", Group.LOGS, "Prints the last lines of the log", LogVerbs::tail)
+                        .withOptions(Option.value("--number", "<number>", "The number of lines (default: 50)")
+                                .or("-N")),
+                Verb.of(
+                                "log_tail_stream",
+                                Group.LOGS,
+                                "Prints new lines of the log, for some seconds or until it is interrupted",
+                                LogVerbs::stream)
+                        .withOptions(DURATION),
+                Verb.of("rotate_logs", Group.LOGS, "Lets the log go on in an empty file", LogVerbs::rotate),
+                Verb.of(
+                                "set_log_level",
+                                Group.LOGS,
+                                "Sets the level of the log until the process ends",
+                                LogVerbs::setLevel)
+                        .withArguments("<log_level>"),
+                Verb.of(
+                                "consume_event_stream",
+                                Group.LOGS,
+                                "Prints the events of a node as JSON, one on each line",
+                                LogVerbs::events)
+                        .withOptions(
+                                DURATION,
+                                Option.value(
+                                        "--pattern",
+                                        "<pattern>",
+                                        "Prints only the events whose type matches this regular expression")));
     }
 
     private static void location(Call call) {

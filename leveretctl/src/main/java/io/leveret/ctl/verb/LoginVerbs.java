@@ -2,7 +2,9 @@ package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.HashMap;
@@ -12,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands for the counts of authentication attempts. */
 final class LoginVerbs {
-    private static final String GROUP = "Monitoring, observability and health checks";
     private static final List<String> COUNTS =
             List.of("protocol", "auth_attempts", "auth_attempts_failed", "auth_attempts_succeeded");
     private static final List<String> COUNTS_BY_SOURCE = List.of(
@@ -27,23 +28,25 @@ final class LoginVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "list_node_auth_attempt_stats",
-                        GROUP,
-                        "Lists authentication attempts on the target node",
-                        "[--by-source]",
-                        List.of("--by-source"),
-                        0,
-                        0,
-                        LoginVerbs::list),
-                Verb.plain(
+                Verb.of(
+                        "reset_node_auth_attempt_metrics",
+                        Group.MONITORING,
+                        "Resets the counts of attempts to log in",
+                        LoginVerbs::resetAttempts),
+                Verb.of(
+                                "list_node_auth_attempt_stats",
+                                Group.MONITORING,
+                                "Lists authentication attempts on the target node",
+                                LoginVerbs::list)
+                        .withOptions(Option.flag("--by-source", "Lists the attempts by remote address and user")),
+                Verb.of(
                         "enable_auth_attempt_source_tracking",
-                        GROUP,
+                        Group.MONITORING,
                         "Counts attempts by user and address, as after a start",
                         call -> track(call, "PUT", "Enabling")),
-                Verb.plain(
+                Verb.of(
                         "disable_auth_attempt_source_tracking",
-                        GROUP,
+                        Group.MONITORING,
                         "Counts further attempts by protocol only",
                         call -> track(call, "DELETE", "Disabling")));
     }
@@ -70,5 +73,11 @@ final class LoginVerbs {
             listing.add(shown);
         });
         listing.printList();
+    }
+
+    private static void resetAttempts(Call call) {
+        ControlClient.accepted(
+                call.client().ask("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null));
+        call.say("Reset auth attempt metrics on node " + call.node() + " ...");
     }
 }

@@ -2,6 +2,7 @@ package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ClusterSecret;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.control.ControlSignature;
@@ -14,36 +15,39 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that show how a node was started, and the network of its machine. */
 final class MachineVerbs {
-    private static final String GROUP = "Runtime";
 
     private MachineVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                Verb.plain(
+                Verb.of(
                         "command_line_arguments",
-                        GROUP,
+                        Group.RUNTIME,
                         "Lists the options of the node's Java",
                         MachineVerbs::arguments),
-                Verb.plain(
+                Verb.of(
                         "os_env",
-                        GROUP,
+                        Group.RUNTIME,
                         "Lists the node's variables of Leveret and RabbitMQ, without secrets",
                         MachineVerbs::variables),
-                Verb.plain(
+                Verb.of(
                         "list_network_interfaces",
-                        GROUP,
+                        Group.RUNTIME,
                         "Lists the network interfaces of the node",
                         MachineVerbs::interfaces),
-                Verb.plain("resolver_info", GROUP, "Shows how the node resolves host names", MachineVerbs::resolver),
-                Verb.plain(
+                Verb.of(
+                        "resolver_info",
+                        Group.RUNTIME,
+                        "Shows how the node resolves host names",
+                        MachineVerbs::resolver),
+                Verb.of(
                         "erlang_cookie_sources",
-                        GROUP,
+                        Group.RUNTIME,
                         "Shows where this command line finds the secret of the cluster",
                         MachineVerbs::secretSource),
-                Verb.plain(
+                Verb.of(
                         "erlang_cookie_hash",
-                        GROUP,
+                        Group.RUNTIME,
                         "Prints a hash of that secret, to compare it between machines",
                         MachineVerbs::secretHash));
     }

@@ -5,6 +5,8 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.NodeAddress;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -15,63 +17,62 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands with which a node enters or leaves a cluster: see docs/operating/clustering.md. */
 final class MemberVerbs {
-    private static final String GROUP = "Cluster";
     private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
+    private static final Option DISCARD =
+            Option.flag("--force", "Deletes the messages that only this node has, instead of setting them aside");
 
     private MemberVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "join_cluster",
-                        GROUP,
-                        "Resets the node, so that its next start joins the cluster of another node",
-                        "[--disc|--ram] [--force] <existing_cluster_member>",
-                        List.of("--disc", "--ram", "--force"),
-                        1,
-                        1,
-                        MemberVerbs::join),
-                new Verb(
-                        "rename_cluster_node",
-                        GROUP,
-                        "Lets the node keep its data under another name",
-                        "<oldnode1> <newnode1> [oldnode2] [newnode2] ...",
-                        List.of(),
-                        2,
-                        Integer.MAX_VALUE,
-                        MemberVerbs::rename),
-                new Verb(
-                        "update_cluster_nodes",
-                        GROUP,
-                        "Lets a stopped node learn the present members from another one",
-                        "<seed_node>",
-                        List.of(),
-                        1,
-                        1,
-                        MemberVerbs::update),
-                new Verb(
-                        "reset",
-                        GROUP,
-                        "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
-                        "[--force]",
-                        List.of("--force"),
-                        0,
-                        0,
-                        call -> reset(call, "reset", "Resetting")),
-                Verb.plain(
+                Verb.of("forget_cluster_node", Group.CLUSTER, "Removes a node from the cluster", MemberVerbs::forget)
+                        .withArguments("<existing_cluster_member_node>")
+                        .withOptions(
+                                Option.flag(
+                                        "--offline",
+                                        "Runs on a stopped node, when the cluster cannot start without the other one"),
+                                Option.flag("--force", "Removes the node even if messages are lost with it"),
+                                Option.flag(
+                                        "--dry-run", "Lists the queues that would lose messages, and changes nothing")),
+                Verb.of(
+                                "join_cluster",
+                                Group.CLUSTER,
+                                "Resets the node, so that its next start joins the cluster of another node",
+                                MemberVerbs::join)
+                        .withArguments("<existing_cluster_member>")
+                        .withOptions(
+                                Option.flag("--disc", "Joins as a disk node, which every node is"),
+                                Option.flag("--ram", "Joins as a disk node, too: there are no RAM nodes"),
+                                DISCARD),
+                Verb.of(
+                                "rename_cluster_node",
+                                Group.CLUSTER,
+                                "Lets the node keep its data under another name",
+                                MemberVerbs::rename)
+                        .withArguments("<oldnode1> <newnode1> [oldnode2] [newnode2] ...", 2, Verb.ANY_NUMBER),
+                Verb.of(
+                                "update_cluster_nodes",
+                                Group.CLUSTER,
+                                "Lets a stopped node learn the present members from another one",
+                                MemberVerbs::update)
+                        .withArguments("<seed_node>"),
+                Verb.of(
+                                "reset",
+                                Group.CLUSTER,
+                                "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
+                                call -> reset(call, "reset", "Resetting"))
+                        .withOptions(DISCARD),
+                Verb.of(
                         "force_reset",
-                        GROUP,
+                        Group.CLUSTER,
                         "Deletes the node's data without a word to its cluster",
                         call -> reset(call, "force_reset", "Forcefully resetting")),
-                new Verb(
-                        "change_cluster_node_type",
-                        GROUP,
-                        "Has no effect, because every node keeps its data on disk",
-                        "<disc | ram>",
-                        List.of(),
-                        1,
-                        1,
-                        MemberVerbs::changeType));
+                Verb.of(
+                                "change_cluster_node_type",
+                                Group.CLUSTER,
+                                "Has no effect, because every node keeps its data on disk",
+                                MemberVerbs::changeType)
+                        .withArguments("<disc | ram>"));
     }
 
     /** Fails in the words of RabbitMQ while the broker runs. */
@@ -156,7 +157,7 @@ final class MemberVerbs {
     }
 
     /** Asks a running node to forget another one. */
-    static void forget(Call call) {
+    private static void forget(Call call) {
         boolean isOffline = call.has("offline");
         if (isOffline && !isStopped(call)) {
             throw new UsageFailure("Error: this command requires the target node to be stopped.");

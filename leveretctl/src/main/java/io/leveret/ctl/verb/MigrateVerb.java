@@ -5,7 +5,9 @@ import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
@@ -41,16 +43,19 @@ final class MigrateVerb {
     private MigrateVerb() {}
 
     static List<Verb> all() {
-        return List.of(new Verb(
-                "migrate",
-                "Migration",
-                "Moves a running RabbitMQ cluster to this one",
-                "check --from <uri> | check --file <definitions> | start --from <uri> [--amqp <uri,...>] | status"
-                        + " | drain [<pattern>] | back | finish [--force]",
-                List.of("--" + FROM + "=", "--" + FILE + "=", "--" + AMQP + "=", "--" + ALL, "--" + FORCE),
-                1,
-                2,
-                MigrateVerb::run));
+        return List.of(Verb.of(
+                        "migrate", Group.MIGRATION, "Moves a running RabbitMQ cluster to this one", MigrateVerb::run)
+                .withArguments("(check | start | status | drain [<pattern>] | back | finish)", 1, 2)
+                .withOptions(
+                        Option.value(
+                                "--from",
+                                "<uri>",
+                                "check, start: the HTTP API of the source cluster, as http://user:password@host:15672"),
+                        Option.value(
+                                "--file", "<definitions>", "check: an exported definitions file in place of --from"),
+                        Option.value("--amqp", "<uri,...>", "start: the AMQP URIs of the source cluster"),
+                        Option.flag("--all", "check, start: also lists the objects that need no attention"),
+                        Option.flag("--force", "finish: finishes even if messages or clients remain")));
     }
 
     private static void run(Call call) {

@@ -7,7 +7,9 @@ import io.leveret.ctl.client.NodeUnreachable;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
@@ -16,128 +18,63 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands for nodes and for the whole cluster. */
 final class NodeVerbs {
-    private static final String NODES = "Nodes";
-    private static final String CLUSTER = "Cluster";
     private static final int AWAIT_SECONDS = 300;
 
     private NodeVerbs() {}
 
-    static List<Verb> version() {
-        return List.of(Verb.plain("version", "Help", "Displays CLI tools version", NodeVerbs::version));
-    }
-
-    static List<Verb> nodes() {
+    static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "await_startup",
-                        NODES,
-                        "Waits for the node to start",
-                        "[--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
-                        NodeVerbs::awaitStartup),
-                Verb.plain(
+                Verb.of(
+                        "ping",
+                        Group.MONITORING,
+                        "Checks that the node process is up and that the CLI tool can authenticate",
+                        NodeVerbs::ping),
+                Verb.of("status", Group.MONITORING, "Displays status of a node", NodeStatus::print)
+                        .withOptions(Option.ignored("--unit", "<unit>")),
+                Verb.of("await_startup", Group.NODES, "Waits for the node to start", NodeVerbs::awaitStartup),
+                Verb.of(
                         "start_app",
-                        NODES,
+                        Group.NODES,
                         "Starts the broker on a node whose process is running",
                         call -> application(call, "start_app", "Starting node " + call.node() + " ...")),
-                Verb.plain(
+                Verb.of(
                         "stop_app",
-                        NODES,
+                        Group.NODES,
                         "Stops the broker, leaving the process running",
                         call -> application(
-                                call, "stop_app", "Stopping rabbit application on node " + call.node() + " ...")));
-    }
-
-    static List<Verb> cluster() {
-        return List.of(
-                new Verb(
-                        "await_online_nodes",
-                        CLUSTER,
-                        "Waits for <count> nodes to join the cluster",
-                        "<count> [--timeout <timeout>]",
-                        List.of(),
-                        1,
-                        1,
-                        NodeVerbs::awaitNodes),
-                new Verb(
+                                call, "stop_app", "Stopping rabbit application on node " + call.node() + " ...")),
+                Verb.of(
+                                "await_online_nodes",
+                                Group.CLUSTER,
+                                "Waits for <count> nodes to join the cluster",
+                                NodeVerbs::awaitNodes)
+                        .withArguments("<count>"),
+                Verb.of(
                         "cluster_status",
-                        CLUSTER,
+                        Group.CLUSTER,
                         "Displays all the nodes in the cluster grouped by node type,"
                                 + " together with the currently running nodes",
-                        "[--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
                         ClusterStatus::print),
-                Verb.plain(
+                Verb.of(
                         "force_boot",
-                        CLUSTER,
+                        Group.CLUSTER,
                         "Forces node to start even if it cannot contact any of its previously known peers",
                         NodeVerbs::forceBoot),
-                Verb.plain(
+                Verb.of(
                         "force_boot_report",
-                        CLUSTER,
+                        Group.CLUSTER,
                         "Lists what came back, may come twice or was abandoned on this node after a force_boot",
                         NodeVerbs::forceBootReport),
-                new Verb(
-                        "forget_cluster_node",
-                        CLUSTER,
-                        "Removes a node from the cluster",
-                        "[--offline] [--force] [--dry-run] <existing_cluster_member_node>",
-                        List.of("--offline", "--force", "--dry-run"),
-                        1,
-                        1,
-                        MemberVerbs::forget));
+                Verb.of("set_cluster_name", Group.CONFIGURATION, "Sets the cluster name", NodeVerbs::setClusterName)
+                        .withArguments("<name>"),
+                Verb.of(
+                        "node_health_check",
+                        Group.DEPRECATED,
+                        "DEPRECATED. Performs health checks on a fully booted node",
+                        NodeVerbs::healthCheck));
     }
 
-    static List<Verb> settings() {
-        String group = "Configuration and Environment";
-        return List.of(
-                new Verb(
-                        "set_cluster_name",
-                        group,
-                        "Sets the cluster name",
-                        "<name>",
-                        List.of(),
-                        1,
-                        1,
-                        NodeVerbs::setClusterName),
-                new Verb(
-                        "set_disk_free_limit",
-                        group,
-                        "Sets the disk_free_limit setting",
-                        "<disk_limit> | mem_relative <fraction>",
-                        List.of(),
-                        1,
-                        2,
-                        Thresholds::setDisk),
-                new Verb(
-                        "set_vm_memory_high_watermark",
-                        group,
-                        "Sets the vm_memory_high_watermark setting",
-                        "<fraction> | absolute <value>",
-                        List.of(),
-                        1,
-                        2,
-                        Thresholds::setMemory));
-    }
-
-    static List<Verb> deprecated() {
-        return List.of(Verb.plain(
-                "node_health_check",
-                "Deprecated",
-                "DEPRECATED. Performs health checks on a fully booted node",
-                NodeVerbs::healthCheck));
-    }
-
-    private static void version(Call call) {
-        String version = NodeVerbs.class.getPackage().getImplementationVersion();
-        call.print(version == null ? "unknown" : version);
-    }
-
-    static void ping(Call call) {
+    private static void ping(Call call) {
         call.say("Will ping " + call.node() + ". This only checks if the OS process is running and registered with"
                 + " epmd. Timeout: 60000 ms.");
         try {

@@ -4,7 +4,9 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -14,66 +16,36 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands for the runtime parameters of vhosts and of the cluster. */
 final class ParameterVerbs {
-    private static final String GROUP = "Parameters";
 
     private ParameterVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "clear_global_parameter",
-                        GROUP,
-                        "Clears a global runtime parameter",
-                        "<name>",
-                        List.of(),
-                        1,
-                        1,
-                        ParameterVerbs::clearGlobal),
-                new Verb(
-                        "clear_parameter",
-                        GROUP,
-                        "Clears a runtime parameter",
-                        "[--vhost <vhost>] <component_name> <name>",
-                        List.of(),
-                        2,
-                        2,
-                        ParameterVerbs::clear),
-                new Verb(
+                Verb.of(
+                                "clear_global_parameter",
+                                Group.PARAMETERS,
+                                "Clears a global runtime parameter",
+                                ParameterVerbs::clearGlobal)
+                        .withArguments("<name>"),
+                Verb.of("clear_parameter", Group.PARAMETERS, "Clears a runtime parameter", ParameterVerbs::clear)
+                        .withArguments("<component_name> <name>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
                         "list_global_parameters",
-                        GROUP,
+                        Group.PARAMETERS,
                         "Lists global runtime parameters",
-                        "[--no-table-headers] [--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
                         ParameterVerbs::listGlobal),
-                new Verb(
-                        "list_parameters",
-                        GROUP,
-                        "Lists runtime parameters for a virtual host",
-                        "[--vhost <vhost>] [--no-table-headers] [--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
-                        ParameterVerbs::list),
-                new Verb(
-                        "set_global_parameter",
-                        GROUP,
-                        "Sets a runtime parameter",
-                        "<name> <value>",
-                        List.of(),
-                        2,
-                        2,
-                        ParameterVerbs::setGlobal),
-                new Verb(
-                        "set_parameter",
-                        GROUP,
-                        "Sets a runtime parameter",
-                        "[--vhost <vhost>] <component_name> <name> <value>",
-                        List.of(),
-                        3,
-                        3,
-                        ParameterVerbs::set));
+                Verb.of(
+                                "list_parameters",
+                                Group.PARAMETERS,
+                                "Lists runtime parameters for a virtual host",
+                                ParameterVerbs::list)
+                        .withOptions(Option.VHOST),
+                Verb.of("set_global_parameter", Group.PARAMETERS, "Sets a runtime parameter", ParameterVerbs::setGlobal)
+                        .withArguments("<name> <value>"),
+                Verb.of("set_parameter", Group.PARAMETERS, "Sets a runtime parameter", ParameterVerbs::set)
+                        .withArguments("<component_name> <name> <value>")
+                        .withOptions(Option.VHOST));
     }
 
     private static JsonNode value(String json) {

@@ -4,7 +4,9 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -18,7 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for permissions and topic permissions. */
 final class PermissionVerbs {
-    private static final String GROUP = "Access Control";
     private static final List<String> BY_USER = List.of("user", "configure", "write", "read");
     private static final List<String> BY_VHOST = List.of("vhost", "configure", "write", "read");
     private static final List<String> TOPIC_BY_USER = List.of("user", "exchange", "write", "read");
@@ -27,86 +28,64 @@ final class PermissionVerbs {
     private static final Pattern INVALID = Pattern.compile(
             "\\w+ '(.*)' should be a regular expression but is invalid:\\s*\\{\"(.*)\",\\s*(\\d+)\\}", Pattern.DOTALL);
 
-    private static final List<Verb> VERBS = List.of(
-            new Verb(
-                    "clear_permissions",
-                    GROUP,
-                    "Revokes user permissions for a vhost",
-                    "[--vhost <vhost>] <username>",
-                    List.of(),
-                    1,
-                    1,
-                    PermissionVerbs::clear),
-            new Verb(
-                    "clear_topic_permissions",
-                    GROUP,
-                    "Clears user topic permissions for a vhost or exchange",
-                    "[--vhost <vhost>] <username> [<exchange>]",
-                    List.of(),
-                    1,
-                    2,
-                    PermissionVerbs::clearTopic),
-            new Verb(
-                    "list_permissions",
-                    GROUP,
-                    "Lists user permissions in a virtual host",
-                    "[--vhost <vhost>] [--no-table-headers] [--timeout <timeout>]",
-                    List.of(),
-                    0,
-                    0,
-                    call -> listOfVhost(call, "permissions", "permissions", BY_USER)),
-            new Verb(
-                    "list_topic_permissions",
-                    GROUP,
-                    "Lists topic permissions in a virtual host",
-                    "[--vhost <vhost>] [--no-table-headers] [--timeout <timeout>]",
-                    List.of(),
-                    0,
-                    0,
-                    call -> listOfVhost(call, "topic-permissions", "topic permissions", TOPIC_BY_USER)),
-            new Verb(
-                    "list_user_permissions",
-                    GROUP,
-                    "Lists permissions of a user across all virtual hosts",
-                    "[--no-table-headers] <username>",
-                    List.of(),
-                    1,
-                    1,
-                    call -> listOfUser(call, "permissions", "permissions", BY_VHOST)
-                            .printList()),
-            new Verb(
-                    "list_user_topic_permissions",
-                    GROUP,
-                    "Lists user topic permissions",
-                    "[--no-table-headers] <username>",
-                    List.of(),
-                    1,
-                    1,
-                    call -> listOfUser(call, "topic-permissions", "topic permissions", TOPIC_BY_VHOST)
-                            .printWithoutHeader()),
-            new Verb(
-                    "set_permissions",
-                    GROUP,
-                    "Sets user permissions for a vhost",
-                    "[--vhost <vhost>] <username> <conf> <write> <read>",
-                    List.of(),
-                    4,
-                    4,
-                    PermissionVerbs::set),
-            new Verb(
-                    "set_topic_permissions",
-                    GROUP,
-                    "Sets user topic permissions for an exchange",
-                    "[--vhost <vhost>] <username> <exchange> <write> <read>",
-                    List.of(),
-                    4,
-                    4,
-                    PermissionVerbs::setTopic));
-
     private PermissionVerbs() {}
 
     static List<Verb> all() {
-        return VERBS;
+        return List.of(
+                Verb.of(
+                                "clear_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Revokes user permissions for a vhost",
+                                PermissionVerbs::clear)
+                        .withArguments("<username>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "clear_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Clears user topic permissions for a vhost or exchange",
+                                PermissionVerbs::clearTopic)
+                        .withArguments("<username> [<exchange>]", 1, 2)
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists user permissions in a virtual host",
+                                call -> listOfVhost(call, "permissions", "permissions", BY_USER))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists topic permissions in a virtual host",
+                                call -> listOfVhost(call, "topic-permissions", "topic permissions", TOPIC_BY_USER))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_user_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists permissions of a user across all virtual hosts",
+                                call -> listOfUser(call, "permissions", "permissions", BY_VHOST)
+                                        .printList())
+                        .withArguments("<username>"),
+                Verb.of(
+                                "list_user_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Lists user topic permissions",
+                                call -> listOfUser(call, "topic-permissions", "topic permissions", TOPIC_BY_VHOST)
+                                        .printWithoutHeader())
+                        .withArguments("<username>"),
+                Verb.of(
+                                "set_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Sets user permissions for a vhost",
+                                PermissionVerbs::set)
+                        .withArguments("<username> <conf> <write> <read>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "set_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Sets user topic permissions for an exchange",
+                                PermissionVerbs::setTopic)
+                        .withArguments("<username> <exchange> <write> <read>")
+                        .withOptions(Option.VHOST));
     }
 
     /** Fails if the user or the vhost does not exist. Each case has its own message and status. */

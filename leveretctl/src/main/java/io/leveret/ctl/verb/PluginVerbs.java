@@ -3,6 +3,8 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Plugins;
@@ -18,9 +20,6 @@ import tools.jackson.databind.node.ObjectNode;
  * enabling one of them succeeds, and disabling one is refused.
  */
 final class PluginVerbs {
-    private static final String GROUP = "Plugin Management";
-    private static final String NAMES = "<plugin> [<plugin> ...] [--offline | --online]";
-    private static final List<String> MODES = List.of("--offline", "--online", "--all");
 
     /** The plugins of RabbitMQ whose functions Leveret has. */
     private static final List<String> PARTS = Plugins.BUILT_IN;
@@ -29,24 +28,25 @@ final class PluginVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "list",
-                        GROUP,
-                        "Lists plugins and their state",
-                        "[--enabled|-E] [--implicitly-enabled|-e] [--minimal|-m] [--verbose|-v] [<pattern>]",
-                        List.of("--enabled|-E", "--implicitly-enabled|-e", "--minimal|-m", "--verbose|-v"),
-                        0,
-                        1,
-                        PluginVerbs::list),
-                new Verb(
-                        "directories",
-                        GROUP,
-                        "Says that there are no plugin directories",
-                        "[--offline | --online]",
-                        List.of("--offline", "--online"),
-                        0,
-                        0,
-                        PluginVerbs::directories),
+                Verb.of("list", Group.PLUGINS, "Lists plugins and their state", PluginVerbs::list)
+                        .withArguments("[<pattern>]", 0, 1)
+                        .withOptions(
+                                Option.flag("--minimal", "Prints only the names")
+                                        .or("-m"),
+                                Option.flag("--enabled", "Lists the enabled plugins, which all are")
+                                        .or("-E"),
+                                Option.flag("--implicitly-enabled", "As --enabled")
+                                        .or("-e"),
+                                Option.flag(
+                                                "--verbose",
+                                                "Accepted for compatibility with RabbitMQ; there are no further details")
+                                        .or("-v")),
+                Verb.of(
+                                "directories",
+                                Group.PLUGINS,
+                                "Says that there are no plugin directories",
+                                PluginVerbs::directories)
+                        .withOptions(Option.ignored("--offline", ""), Option.ignored("--online", "")),
                 several("enable", "Enables one or more plugins", 0, PluginVerbs::enable),
                 several("disable", "Disables one or more plugins", 0, PluginVerbs::disable),
                 several("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::enable),
@@ -54,7 +54,12 @@ final class PluginVerbs {
     }
 
     private static Verb several(String name, String summary, int argumentsMin, Verb.Action action) {
-        return new Verb(name, GROUP, summary, NAMES, MODES, argumentsMin, Verb.ANY_NUMBER, action);
+        return Verb.of(name, Group.PLUGINS, summary, action)
+                .withArguments("<plugin> [<plugin> ...]", argumentsMin, Verb.ANY_NUMBER)
+                .withOptions(
+                        Option.flag("--online", "Fails unless the node is running"),
+                        Option.flag("--offline", "Accepted for compatibility with RabbitMQ; no plugin is ever changed"),
+                        Option.flag("--all", "Stands for all plugins"));
     }
 
     private static void list(Call call) {

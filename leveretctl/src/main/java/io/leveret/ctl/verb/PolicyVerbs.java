@@ -4,7 +4,9 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -19,10 +21,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for policies and operator policies. */
 final class PolicyVerbs {
-    private static final String GROUP = "Policies";
-    private static final String SET_USAGE =
-            "[--vhost <vhost>] [--priority <priority>] [--apply-to <apply-to>] <name> <pattern> <definition>";
-    private static final List<String> SET_OPTIONS = List.of("--priority=", "--apply-to=");
+    private static final Option PRIORITY = Option.value(
+            "--priority",
+            "<priority>",
+            "Of the policies that match, the one with the highest priority applies (default: 0)");
+    private static final Option APPLY_TO = Option.value(
+            "--apply-to", "<apply-to>", "all (default), queues, classic_queues, quorum_queues or exchanges");
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "pattern", "apply-to", "definition", "priority");
 
@@ -30,60 +34,46 @@ final class PolicyVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "clear_operator_policy",
-                        GROUP,
-                        "Clears an operator policy",
-                        "[--vhost <vhost>] <name>",
-                        List.of(),
-                        1,
-                        1,
-                        call -> clear(call, "operator-policies", "operator policy")),
-                new Verb(
-                        "clear_policy",
-                        GROUP,
-                        "Clears (removes) a policy",
-                        "[--vhost <vhost>] <name>",
-                        List.of(),
-                        1,
-                        1,
-                        call -> clear(call, "policies", "policy")),
-                new Verb(
-                        "list_operator_policies",
-                        GROUP,
-                        "Lists operator policy overrides for a virtual host",
-                        "[--vhost <vhost>] [--no-table-headers] [--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
-                        call -> list(call, "operator-policies", "operator policy overrides")),
-                new Verb(
-                        "list_policies",
-                        GROUP,
-                        "Lists all policies in a virtual host",
-                        "[--vhost <vhost>] [--no-table-headers] [--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
-                        call -> list(call, "policies", "policies")),
-                new Verb(
-                        "set_operator_policy",
-                        GROUP,
-                        "Sets an operator policy that overrides a subset of arguments in user policies",
-                        SET_USAGE,
-                        SET_OPTIONS,
-                        3,
-                        3,
-                        call -> set(call, "operator-policies", "operator policy override")),
-                new Verb(
-                        "set_policy",
-                        GROUP,
-                        "Sets or updates a policy",
-                        SET_USAGE,
-                        SET_OPTIONS,
-                        3,
-                        3,
-                        call -> set(call, "policies", "policy")));
+                Verb.of(
+                                "clear_operator_policy",
+                                Group.POLICIES,
+                                "Clears an operator policy",
+                                call -> clear(call, "operator-policies", "operator policy"))
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "clear_policy",
+                                Group.POLICIES,
+                                "Clears (removes) a policy",
+                                call -> clear(call, "policies", "policy"))
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_operator_policies",
+                                Group.POLICIES,
+                                "Lists operator policy overrides for a virtual host",
+                                call -> list(call, "operator-policies", "operator policy overrides"))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "list_policies",
+                                Group.POLICIES,
+                                "Lists all policies in a virtual host",
+                                call -> list(call, "policies", "policies"))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "set_operator_policy",
+                                Group.POLICIES,
+                                "Sets an operator policy that overrides a subset of arguments in user policies",
+                                call -> set(call, "operator-policies", "operator policy override"))
+                        .withArguments("<name> <pattern> <definition>")
+                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO),
+                Verb.of(
+                                "set_policy",
+                                Group.POLICIES,
+                                "Sets or updates a policy",
+                                call -> set(call, "policies", "policy"))
+                        .withArguments("<name> <pattern> <definition>")
+                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO));
     }
 
     private static void set(Call call, String kind, String word) {

@@ -6,6 +6,8 @@ import io.leveret.ctl.client.NodeUnreachable;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.settings.RabbitMqSettings;
@@ -21,7 +23,6 @@ import tools.jackson.databind.JsonNode;
  * because they use the id of its process.
  */
 final class ProcessVerbs {
-    private static final String GROUP = "Nodes";
     private static final int AWAIT_SECONDS = 300;
     /** A part of the command line of every node. It tells a node from another program with the same process id. */
     private static final String PROGRAM = "node-service";
@@ -30,33 +31,29 @@ final class ProcessVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "shutdown",
-                        GROUP,
-                        "Stops the process of a node on this machine, and waits until it has ended",
-                        "[--no-wait]",
-                        List.of("--wait", "--no-wait"),
-                        0,
-                        0,
-                        call -> stop(call, !call.has("no-wait"))),
-                new Verb(
-                        "stop",
-                        GROUP,
-                        "Stops the process of a node on this machine. With a pid file, waits until it has ended",
-                        "[--idempotent] [<pidfile>]",
-                        List.of("--idempotent"),
-                        0,
-                        1,
-                        ProcessVerbs::stop),
-                new Verb(
-                        "wait",
-                        GROUP,
-                        "Waits until a node on this machine runs, as long as its process exists",
-                        "[<pidfile>] [--pid|-P <pid>] [--timeout <timeout>]",
-                        List.of("--pid|-P="),
-                        0,
-                        1,
-                        ProcessVerbs::await));
+                Verb.of(
+                                "shutdown",
+                                Group.NODES,
+                                "Stops the process of a node on this machine, and waits until it has ended",
+                                call -> stop(call, !call.has("no-wait")))
+                        .withOptions(
+                                Option.flag("--wait", "Waits until the process has exited (default)"),
+                                Option.flag("--no-wait", "Returns without waiting")),
+                Verb.of(
+                                "stop",
+                                Group.NODES,
+                                "Stops the process of a node on this machine. With a pid file, waits until it has ended",
+                                ProcessVerbs::stop)
+                        .withArguments("[<pidfile>]", 0, 1)
+                        .withOptions(Option.flag("--idempotent", "Succeeds if the node is not running")),
+                Verb.of(
+                                "wait",
+                                Group.NODES,
+                                "Waits until a node on this machine runs, as long as its process exists",
+                                ProcessVerbs::await)
+                        .withArguments("[<pidfile>]", 0, 1)
+                        .withOptions(Option.value("--pid", "<pid>", "The process id, in place of a pid file")
+                                .or("-P")));
     }
 
     private static void stop(Call call) {

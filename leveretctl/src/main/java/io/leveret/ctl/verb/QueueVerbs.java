@@ -4,6 +4,8 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -16,70 +18,62 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that synchronise, purge, delete and rebalance queues. */
 final class QueueVerbs {
-    private static final String QUEUE_USAGE = "[--vhost <vhost>] <queue>";
 
     private QueueVerbs() {}
 
-    static List<Verb> replication() {
+    static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "cancel_sync_queue",
-                        "Replication",
-                        "Instructs a synchronising mirrored queue to stop synchronising itself",
-                        QUEUE_USAGE,
-                        List.of(),
-                        1,
-                        1,
-                        QueueVerbs::cancelSync),
-                new Verb(
-                        "sync_queue",
-                        "Replication",
-                        "Instructs a mirrored queue with unsynchronised mirrors (follower replicas) to synchronise them",
-                        QUEUE_USAGE,
-                        List.of(),
-                        1,
-                        1,
-                        QueueVerbs::sync),
-                new Verb(
-                        "trace_message",
-                        "Replication",
-                        "Shows what the confirm of the next message of a queue waits for, with times",
-                        QUEUE_USAGE,
-                        List.of(),
-                        1,
-                        1,
-                        QueueVerbs::trace),
-                new Verb(
-                        "rebalance",
-                        "Replication",
-                        "Spreads the leaders of queues evenly over the nodes",
-                        "[all] [--by <number | load>] [--vhost-pattern <pattern>] [--queue-pattern <pattern>]",
-                        List.of("--by=", "--vhost-pattern=", "--queue-pattern="),
-                        0,
-                        1,
-                        QueueVerbs::rebalance));
-    }
-
-    static List<Verb> queues() {
-        return List.of(
-                new Verb(
-                        "delete_queue",
-                        "Queues",
-                        "Deletes a queue",
-                        "[--vhost <vhost>] <queue> [--if-empty|-e] [--if-unused|-u] [--timeout <timeout>]",
-                        List.of("--if-empty", "--if-unused"),
-                        1,
-                        1,
-                        QueueVerbs::delete),
-                new Verb(
-                        "purge_queue",
-                        "Queues",
-                        "Purges a queue (removes all messages in it)",
-                        "<queue> [--timeout <timeout>]",
-                        List.of(),
-                        1,
-                        1,
-                        QueueVerbs::purge));
+                Verb.of(
+                                "cancel_sync_queue",
+                                Group.REPLICATION,
+                                "Instructs a synchronising mirrored queue to stop synchronising itself",
+                                QueueVerbs::cancelSync)
+                        .withArguments("<queue>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "sync_queue",
+                                Group.REPLICATION,
+                                "Instructs a mirrored queue with unsynchronised mirrors (follower replicas) to synchronise them",
+                                QueueVerbs::sync)
+                        .withArguments("<queue>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "trace_message",
+                                Group.REPLICATION,
+                                "Shows what the confirm of the next message of a queue waits for, with times",
+                                QueueVerbs::trace)
+                        .withArguments("<queue>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "rebalance",
+                                Group.REPLICATION,
+                                "Spreads the leaders of queues evenly over the nodes",
+                                QueueVerbs::rebalance)
+                        .withArguments("[all]", 0, 1)
+                        .withOptions(
+                                Option.value(
+                                        "--by",
+                                        "<number | load>",
+                                        "Balances the number of leaders (default) or their load"),
+                                Option.value(
+                                        "--vhost-pattern",
+                                        "<pattern>",
+                                        "Moves only queues of the virtual hosts that match this regular expression"),
+                                Option.value(
+                                        "--queue-pattern",
+                                        "<pattern>",
+                                        "Moves only the queues that match this regular expression")),
+                Verb.of("delete_queue", Group.QUEUES, "Deletes a queue", QueueVerbs::delete)
+                        .withArguments("<queue>")
+                        .withOptions(
+                                Option.VHOST,
+                                Option.flag("--if-empty", "Deletes the queue only if it has no messages")
+                                        .or("-e"),
+                                Option.flag("--if-unused", "Deletes the queue only if it has no consumers")
+                                        .or("-u")),
+                Verb.of("purge_queue", Group.QUEUES, "Purges a queue (removes all messages in it)", QueueVerbs::purge)
+                        .withArguments("<queue>")
+                        .withOptions(Option.VHOST));
     }
 
     private static String path(Call call, String... more) {

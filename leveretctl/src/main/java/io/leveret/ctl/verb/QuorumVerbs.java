@@ -4,7 +4,9 @@ import io.leveret.ctl.backup.QueuePages;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -18,31 +20,26 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that RabbitMQ has for quorum queues. Here they work for every queue. */
 final class QuorumVerbs {
-    private static final String GROUP = "Queues";
     private static final int SHOWN_BYTES_MAX = 1_000;
 
     private QuorumVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "peek",
-                        GROUP,
-                        "Shows a message, and leaves the queue as it is. Position 1 is the oldest one, also if it is unacked",
-                        "[--vhost <vhost>] <queue> <position>",
-                        List.of(),
-                        2,
-                        2,
-                        QuorumVerbs::peek),
-                new Verb(
-                        "quorum_status",
-                        GROUP,
-                        "Lists the leader and the mirrors of a queue",
-                        "[--vhost <vhost>] <queue>",
-                        List.of(),
-                        1,
-                        1,
-                        QuorumVerbs::status));
+                Verb.of(
+                                "peek",
+                                Group.QUEUES,
+                                "Shows a message, and leaves the queue as it is. Position 1 is the oldest one, also if it is unacked",
+                                QuorumVerbs::peek)
+                        .withArguments("<queue> <position>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "quorum_status",
+                                Group.QUEUES,
+                                "Lists the leader and the mirrors of a queue",
+                                QuorumVerbs::status)
+                        .withArguments("<queue>")
+                        .withOptions(Option.VHOST));
     }
 
     private static JsonNode queue(Call call) {

@@ -5,7 +5,9 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -21,7 +23,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for the messages that a node has set aside: see docs/operating/recovery.md. */
 final class SetAsideVerbs {
-    private static final String GROUP = "Cluster";
     private static final String LIST = "/node/process/set-aside";
     private static final int AWAIT_SECONDS = 60;
     /** What has held up one queue for a minute, such as an alarm, may hold up a thousand. */
@@ -29,31 +30,36 @@ final class SetAsideVerbs {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
     private static final long PROGRESS_EVERY = 100_000;
+    private static final Option ALL = Option.flag("--all", "Selects all set-aside messages, in place of ids");
 
     private SetAsideVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                Verb.plain(
-                        "list_set_aside", GROUP, "Lists the messages that the node has set aside", SetAsideVerbs::list),
-                new Verb(
-                        "restore_set_aside",
-                        GROUP,
-                        "Puts messages that the node has set aside back into their queue, or into another one",
-                        "[--queue <queue> [--vhost <vhost>]] (--all | <id> ...)",
-                        List.of("--all", "--queue="),
-                        0,
-                        Verb.ANY_NUMBER,
-                        SetAsideVerbs::restore),
-                new Verb(
-                        "discard_set_aside",
-                        GROUP,
-                        "Deletes messages that the node has set aside",
-                        "(--all | <id> ...)",
-                        List.of("--all"),
-                        0,
-                        Verb.ANY_NUMBER,
-                        SetAsideVerbs::discard));
+                Verb.of(
+                        "list_set_aside",
+                        Group.CLUSTER,
+                        "Lists the messages that the node has set aside",
+                        SetAsideVerbs::list),
+                Verb.of(
+                                "restore_set_aside",
+                                Group.CLUSTER,
+                                "Puts messages that the node has set aside back into their queue, or into another one",
+                                SetAsideVerbs::restore)
+                        .withArguments("[<id> ...]", 0, Verb.ANY_NUMBER)
+                        .withOptions(
+                                ALL,
+                                Option.value(
+                                        "--queue", "<queue>", "Restores into this queue instead of the original one"),
+                                Option.value("--vhost", "<vhost>", "The virtual host of --queue")
+                                        .or("-p")),
+                Verb.of(
+                                "discard_set_aside",
+                                Group.CLUSTER,
+                                "Deletes messages that the node has set aside",
+                                SetAsideVerbs::discard)
+                        .withArguments("[<id> ...]", 0, Verb.ANY_NUMBER)
+                        .withOptions(ALL));
     }
 
     /** As in "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */

@@ -4,7 +4,9 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -13,32 +15,18 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands for shovels. {@code set_parameter shovel} creates one. */
 final class ShovelVerbs {
-    private static final String GROUP = "Shovel plugin";
-    private static final String USAGE = "[--vhost <vhost>] <name>";
 
     private ShovelVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                new Verb("delete_shovel", GROUP, "Deletes a Shovel", USAGE, List.of(), 1, 1, ShovelVerbs::delete),
-                new Verb(
-                        "restart_shovel",
-                        GROUP,
-                        "Restarts a dynamic Shovel",
-                        USAGE,
-                        List.of(),
-                        1,
-                        1,
-                        ShovelVerbs::restart),
-                new Verb(
-                        "shovel_status",
-                        GROUP,
-                        "Displays status of Shovel on a node",
-                        "[--no-table-headers] [--timeout <timeout>]",
-                        List.of(),
-                        0,
-                        0,
-                        ShovelVerbs::status));
+                Verb.of("delete_shovel", Group.SHOVELS, "Deletes a Shovel", ShovelVerbs::delete)
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST),
+                Verb.of("restart_shovel", Group.SHOVELS, "Restarts a dynamic Shovel", ShovelVerbs::restart)
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST),
+                Verb.of("shovel_status", Group.SHOVELS, "Displays status of Shovel on a node", ShovelVerbs::status));
     }
 
     private static void delete(Call call) {

@@ -5,7 +5,9 @@ import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.Arrays;
@@ -24,15 +26,13 @@ final class StandbyVerbs {
     private StandbyVerbs() {}
 
     static List<Verb> all() {
-        return List.of(new Verb(
-                NAME,
-                "Standby cluster",
-                "Follows another cluster, shows how far behind this one is, or makes this one active",
-                "(follow <amqp_uri>[,<amqp_uri> ...] <http_uri> | status | promote) [--vhost <vhost>]",
-                List.of(),
-                1,
-                3,
-                StandbyVerbs::run));
+        return List.of(Verb.of(
+                        NAME,
+                        Group.STANDBY,
+                        "Follows another cluster, shows how far behind this one is, or makes this one active",
+                        StandbyVerbs::run)
+                .withArguments("(follow <amqp_uri>[,<amqp_uri> ...] <http_uri> | status | promote)", 1, 3)
+                .withOptions(Option.VHOST));
     }
 
     private static void run(Call call) {

@@ -3,6 +3,8 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -11,13 +13,13 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reports for support, and commands that scripts call although a Leveret node has nothing to do for them. */
 final class SupportVerbs {
-    private static final String GROUP = "Configuration and Environment";
     private static final List<String> ONCE =
             List.of("status", "cluster_status", "environment", "list_connections", "list_channels");
     private static final List<String> PER_VHOST = List.of(
@@ -41,72 +43,48 @@ final class SupportVerbs {
 
     private SupportVerbs() {}
 
-    static List<Verb> reports() {
+    /** @param verbs all commands, of which a report runs several */
+    static List<Verb> all(Supplier<List<Verb>> verbs) {
         return List.of(
-                Verb.plain(
-                        "report", GROUP, "Prints all status information, for support purposes", SupportVerbs::report),
-                Verb.plain(
-                        "environment", GROUP, "Displays the limits and settings of a node", SupportVerbs::environment),
-                new Verb(
-                        "erlang_version",
-                        GROUP,
-                        "Displays the runtime of the node",
-                        "[--details]",
-                        List.of("--details", "--offline"),
-                        0,
-                        0,
-                        SupportVerbs::runtime),
-                Verb.plain("discover_peers", GROUP, "Lists the nodes of the cluster", SupportVerbs::peers),
-                new Verb(
-                        "resolve_hostname",
-                        GROUP,
-                        "Resolves a host name on this machine",
-                        "<hostname> [--address-family <ipv4 | ipv6>]",
-                        List.of("--address-family=", "--offline"),
-                        1,
-                        1,
-                        SupportVerbs::resolve));
-    }
-
-    /** Commands that change nothing, or next to nothing. */
-    static List<Verb> formalities() {
-        return List.of(
-                Verb.plain(
+                Verb.of(
+                        "report",
+                        Group.CONFIGURATION,
+                        "Prints all status information, for support purposes",
+                        call -> report(call, verbs.get())),
+                Verb.of(
+                        "environment",
+                        Group.CONFIGURATION,
+                        "Displays the limits and settings of a node",
+                        SupportVerbs::environment),
+                Verb.of(
+                                "erlang_version",
+                                Group.CONFIGURATION,
+                                "Displays the runtime of the node",
+                                SupportVerbs::runtime)
+                        .withOptions(
+                                Option.flag("--details", "Displays the full version"), Option.ignored("--offline", "")),
+                Verb.of("discover_peers", Group.CONFIGURATION, "Lists the nodes of the cluster", SupportVerbs::peers),
+                Verb.of(
+                                "resolve_hostname",
+                                Group.CONFIGURATION,
+                                "Resolves a host name on this machine",
+                                SupportVerbs::resolve)
+                        .withArguments("<hostname>")
+                        .withOptions(
+                                Option.value(
+                                        "--address-family", "<ipv4 | ipv6>", "The type of address (default: ipv4)"),
+                                Option.flag("--offline", "Resolves without a node, as this command always does")),
+                Verb.of(
                         "force_gc",
-                        GROUP,
+                        Group.CONFIGURATION,
                         "Does nothing: Java collects garbage by itself",
                         call -> answer(call, "Java collects garbage on node " + call.node() + " by itself", "")),
-                Verb.plain(
-                        "reset_node_auth_attempt_metrics",
-                        GROUP,
-                        "Resets the counts of attempts to log in",
-                        SupportVerbs::resetAttempts),
-                Verb.plain(
-                        "restart_vhost",
-                        "Virtual hosts",
-                        "Checks that a virtual host runs, as all of them do",
-                        SupportVerbs::restartVhost),
-                new Verb(
-                        "autocomplete",
-                        "Help",
-                        "Lists the commands that begin with these letters",
-                        "<letters>",
-                        List.of(),
-                        1,
-                        1,
-                        call -> Verbs.ALL.stream()
-                                .map(Verb::name)
-                                .filter(name -> name.startsWith(call.argument(0)))
-                                .forEach(call::print)),
-                new Verb(
-                        "hipe_compile",
-                        "Deprecated",
-                        "DEPRECATED. Does nothing",
-                        "<directory>",
-                        List.of(),
-                        1,
-                        1,
-                        call -> call.print("This command is a no-op")));
+                Verb.of(
+                                "hipe_compile",
+                                Group.DEPRECATED,
+                                "DEPRECATED. Does nothing",
+                                call -> call.print("This command is a no-op"))
+                        .withArguments("<directory>"));
     }
 
     /** Says a sentence if the node's broker runs, and prints a value unless it is empty. */
@@ -120,18 +98,18 @@ final class SupportVerbs {
         }
     }
 
-    private static void report(Call call) {
+    private static void report(Call call, List<Verb> verbs) {
         JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
         call.say("Reporting server status of node " + call.node() + " ...\n");
-        ONCE.forEach(name -> section(call, name, Map.of()));
+        ONCE.forEach(name -> section(call, verbs, name, Map.of()));
         for (JsonNode vhost : vhosts) {
             Map<String, String> options = Map.of("vhost", vhost.path("name").asString(""));
-            PER_VHOST.forEach(name -> section(call, name, options));
+            PER_VHOST.forEach(name -> section(call, verbs, name, options));
         }
     }
 
-    private static void section(Call call, String name, Map<String, String> options) {
-        Verb verb = Verbs.find(name);
+    private static void section(Call call, List<Verb> verbs, String name, Map<String, String> options) {
+        Verb verb = Verb.find(verbs, name);
         if (verb != null) {
             verb.action()
                     .run(new Call(call.program(), List.of(), options, call.client(), call.out(), call.environment()));
@@ -196,24 +174,5 @@ final class SupportVerbs {
             throw CtlFailure.error(CtlFailure.DATA, "Hostname does not resolve to an " + family + " address");
         }
         found.forEach(call::print);
-    }
-
-    private static void resetAttempts(Call call) {
-        ControlClient.accepted(
-                call.client().ask("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null));
-        call.say("Reset auth attempt metrics on node " + call.node() + " ...");
-    }
-
-    private static void restartVhost(Call call) {
-        boolean isMissing = call.client()
-                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
-                .isMissing();
-        String where = "'" + call.vhost() + "' on node '" + call.node() + "'";
-        call.say("Trying to restart vhost " + where + " ...");
-        if (isMissing) {
-            throw CtlFailure.error(
-                    CtlFailure.SOFTWARE, "Failed to start vhost " + where + ": there is no such virtual host");
-        }
-        call.print("Vhost '" + call.vhost() + "' is already running on node '" + call.node() + "'");
     }
 }

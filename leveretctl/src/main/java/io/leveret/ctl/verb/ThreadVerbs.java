@@ -2,7 +2,9 @@ package io.leveret.ctl.verb;
 
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.Comparator;
@@ -16,7 +18,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that show what the threads of a node do. They compare samples, so the node keeps nothing for them. */
 final class ThreadVerbs {
-    private static final String GROUP = "Runtime";
     private static final int SAMPLE_SECONDS = 5;
     private static final int ROWS_ON_SCREEN = 20;
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
@@ -26,28 +27,32 @@ final class ThreadVerbs {
     private static final Pattern IDLE =
             Pattern.compile("(?i)poll|\\.accept|\\.waitFor|SocketDispatcher\\.read|dumpThreads");
 
+    private static final Option SAMPLE_INTERVAL = Option.value(
+                    "--sample-interval", "<seconds>", "How long to sample (default: 5)")
+            .or("-i");
+
     private ThreadVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                Verb.withOptions(
-                        "maybe_stuck",
-                        GROUP,
-                        "Prints the stacks of threads that do not get on",
-                        ThreadVerbs::stuck,
-                        "--sample-interval|-i"),
-                Verb.withOptions(
-                        "observer",
-                        GROUP,
-                        "Shows the busiest threads until it is interrupted",
-                        ThreadVerbs::observe,
-                        "--interval"),
-                Verb.withOptions(
-                        "runtime_thread_stats",
-                        GROUP,
-                        "Measures how much of a core each thread uses",
-                        ThreadVerbs::statistics,
-                        "--sample-interval|-i"));
+                Verb.of(
+                                "maybe_stuck",
+                                Group.RUNTIME,
+                                "Prints the stacks of threads that do not get on",
+                                ThreadVerbs::stuck)
+                        .withOptions(SAMPLE_INTERVAL),
+                Verb.of(
+                                "observer",
+                                Group.RUNTIME,
+                                "Shows the busiest threads until it is interrupted",
+                                ThreadVerbs::observe)
+                        .withOptions(Option.value("--interval", "<seconds>", "The time between updates (default: 5)")),
+                Verb.of(
+                                "runtime_thread_stats",
+                                Group.RUNTIME,
+                                "Measures how much of a core each thread uses",
+                                ThreadVerbs::statistics)
+                        .withOptions(SAMPLE_INTERVAL));
     }
 
     private static Map<Long, JsonNode> sample(Call call) {

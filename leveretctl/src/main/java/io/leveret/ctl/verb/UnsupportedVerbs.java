@@ -1,6 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Verb;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,17 +27,15 @@ final class UnsupportedVerbs {
         add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");
         add(verbs, "Leveret has no streams", "stream_status");
         add(verbs, "Leveret has no tables of Mnesia. 'export_definitions' shows what is declared", "schema_info");
+        verbs.add(noAlgorithms("list_ciphers", "ciphers"));
+        verbs.add(noAlgorithms("list_hashes", "hash algorithms"));
         return List.copyOf(verbs);
     }
 
-    /** Commands that list what {@code encode} and {@code decode} can use, which is nothing. */
-    static List<Verb> algorithms() {
-        return List.of(noAlgorithms("list_ciphers", "ciphers"), noAlgorithms("list_hashes", "hash algorithms"));
-    }
-
+    /** Lists what {@code encode} and {@code decode} can use, which is nothing. */
     private static Verb noAlgorithms(String name, String kind) {
         String summary = "Lists the " + kind + " of 'encode' and 'decode': there are none";
-        return Verb.plain(name, "Configuration and Environment", summary, call -> {
+        return Verb.of(name, Group.CONFIGURATION, summary, call -> {
             call.say("Listing supported " + kind + " ...");
             call.print("[]");
         });
@@ -44,15 +43,8 @@ final class UnsupportedVerbs {
 
     private static void add(List<Verb> verbs, String reason, String... names) {
         for (String name : names) {
-            verbs.add(new Verb(
-                    name,
-                    "Not supported",
-                    reason,
-                    "",
-                    List.of(Verb.ANY_OPTION),
-                    0,
-                    Verb.ANY_NUMBER,
-                    call -> refuse(reason)));
+            verbs.add(Verb.of(name, Group.UNSUPPORTED, reason, call -> refuse(reason))
+                    .withArguments("", 0, Verb.ANY_NUMBER));
         }
     }
 

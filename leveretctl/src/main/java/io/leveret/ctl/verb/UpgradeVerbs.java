@@ -5,6 +5,8 @@ import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
@@ -14,7 +16,6 @@ import tools.jackson.databind.JsonNode;
 
 /** The commands of rabbitmq-upgrade, for scripts that restart one node after the other. */
 final class UpgradeVerbs {
-    private static final String GROUP = "Upgrade";
     private static final int AWAIT_SECONDS = 120;
     private static final String MAINTENANCE = "/node/maintenance";
 
@@ -22,39 +23,37 @@ final class UpgradeVerbs {
 
     static List<Verb> all() {
         return List.of(
-                new Verb(
-                        "drain",
-                        GROUP,
-                        "Puts the node in maintenance mode: moves its leaders, shovels and clients away",
-                        "[--sync]",
-                        List.of("--sync"),
-                        0,
-                        0,
-                        UpgradeVerbs::drain),
-                Verb.plain(
+                Verb.of(
+                                "drain",
+                                Group.UPGRADE,
+                                "Puts the node in maintenance mode: moves its leaders, shovels and clients away",
+                                UpgradeVerbs::drain)
+                        .withOptions(Option.flag(
+                                "--sync", "First synchronises the mirrors of queues that have none in sync")),
+                Verb.of(
                         "revive",
-                        GROUP,
+                        Group.UPGRADE,
                         "Ends the maintenance mode, and brings the leaders back",
                         UpgradeVerbs::revive),
-                Verb.plain(
+                Verb.of(
                         "await_online_quorum_plus_one",
-                        GROUP,
+                        Group.UPGRADE,
                         "Waits until the cluster and its queues keep their quorum without the node",
                         call -> await(
                                 call,
                                 "a quorum + 1 of nodes to be online for all quorum queues",
                                 "node-is-quorum-critical")),
-                Verb.plain(
+                Verb.of(
                         "await_online_synchronized_mirror",
-                        GROUP,
+                        Group.UPGRADE,
                         "Waits until every mirrored queue of the node has a mirror in sync on another node",
                         call -> await(
                                 call,
                                 "a synchronised mirror be online for all classic mirrored queues",
                                 "node-is-mirror-sync-critical")),
-                Verb.plain(
+                Verb.of(
                         "post_upgrade",
-                        GROUP,
+                        Group.UPGRADE,
                         "Spreads the leaders of queues evenly over the nodes",
                         UpgradeVerbs::rebalance));
     }

@@ -5,7 +5,9 @@ import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -21,105 +23,49 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for users, passwords, tags and limits. */
 final class UserVerbs {
-    private static final String GROUP = "Users";
-
-    private static final List<Verb> VERBS = List.of(
-            new Verb(
-                    "add_user",
-                    GROUP,
-                    "Creates a new user in the internal database. This user will have no"
-                            + " permissions for any virtual hosts by default",
-                    "<username> <password>",
-                    List.of(),
-                    1,
-                    2,
-                    UserVerbs::add),
-            new Verb(
-                    "authenticate_user",
-                    GROUP,
-                    "Attempts to authenticate a user. Exits with a non-zero code if authentication fails",
-                    "<username> <password>",
-                    List.of(),
-                    1,
-                    2,
-                    UserVerbs::authenticate),
-            new Verb(
-                    "change_password",
-                    GROUP,
-                    "Changes the user password",
-                    "<username> <password>",
-                    List.of(),
-                    1,
-                    2,
-                    UserVerbs::changePassword),
-            new Verb(
-                    "clear_password",
-                    GROUP,
-                    "Clears (resets) password and disables password login for a user",
-                    "<username>",
-                    List.of(),
-                    1,
-                    1,
-                    UserVerbs::clearPassword),
-            new Verb(
-                    "clear_user_limits",
-                    GROUP,
-                    "Clears user connection/channel limits",
-                    "<username> <limit_type> | all",
-                    List.of(),
-                    2,
-                    2,
-                    UserVerbs::clearLimits),
-            new Verb(
-                    "delete_user",
-                    GROUP,
-                    "Removes a user from the internal database",
-                    "<username>",
-                    List.of(),
-                    1,
-                    1,
-                    UserVerbs::delete),
-            new Verb(
-                    "list_user_limits",
-                    GROUP,
-                    "Displays configured user limits",
-                    "[--user <username>] [--global]",
-                    List.of("--user=", "--global"),
-                    0,
-                    0,
-                    UserVerbs::listLimits),
-            new Verb(
-                    "list_users",
-                    GROUP,
-                    "List user names and tags",
-                    "[--no-table-headers] [--timeout <timeout>]",
-                    List.of(),
-                    0,
-                    0,
-                    UserVerbs::list),
-            new Verb(
-                    "set_user_limits",
-                    GROUP,
-                    "Sets user limits",
-                    "<username> <definition>",
-                    List.of(),
-                    2,
-                    2,
-                    UserVerbs::setLimits),
-            new Verb(
-                    "set_user_tags",
-                    GROUP,
-                    "Sets user tags",
-                    "<username> <tag> [...]",
-                    List.of(),
-                    1,
-                    Verb.ANY_NUMBER,
-                    UserVerbs::setTags));
 
     private UserVerbs() {}
 
     static List<Verb> all() {
-        return VERBS;
+        return List.of(
+                Verb.of(
+                                "add_user",
+                                Group.USERS,
+                                "Creates a new user in the internal database. This user will have no"
+                                        + " permissions for any virtual hosts by default",
+                                UserVerbs::add)
+                        .withArguments("<username> [<password>]", 1, 2),
+                Verb.of(
+                                "authenticate_user",
+                                Group.USERS,
+                                "Attempts to authenticate a user. Exits with a non-zero code if authentication fails",
+                                UserVerbs::authenticate)
+                        .withArguments("<username> [<password>]", 1, 2),
+                Verb.of("change_password", Group.USERS, "Changes the user password", UserVerbs::changePassword)
+                        .withArguments("<username> [<password>]", 1, 2),
+                Verb.of(
+                                "clear_password",
+                                Group.USERS,
+                                "Clears (resets) password and disables password login for a user",
+                                UserVerbs::clearPassword)
+                        .withArguments("<username>"),
+                Verb.of(
+                                "clear_user_limits",
+                                Group.USERS,
+                                "Clears user connection/channel limits",
+                                UserVerbs::clearLimits)
+                        .withArguments("<username> <limit_type | all>"),
+                Verb.of("delete_user", Group.USERS, "Removes a user from the internal database", UserVerbs::delete)
+                        .withArguments("<username>"),
+                Verb.of("list_user_limits", Group.USERS, "Displays configured user limits", UserVerbs::listLimits)
+                        .withOptions(
+                                Option.value("--user", "<username>", "The user (default: guest)"),
+                                Option.flag("--global", "Lists the limits of all users")),
+                Verb.of("list_users", Group.USERS, "List user names and tags", UserVerbs::list),
+                Verb.of("set_user_limits", Group.USERS, "Sets user limits", UserVerbs::setLimits)
+                        .withArguments("<username> <definition>"),
+                Verb.of("set_user_tags", Group.USERS, "Sets user tags", UserVerbs::setTags)
+                        .withArguments("<username> <tag> [...]", 1, Verb.ANY_NUMBER));
     }
 
     private static String path(Call call) {

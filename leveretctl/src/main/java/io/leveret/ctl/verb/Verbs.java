@@ -1,88 +1,56 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.command.Call;
-import io.leveret.ctl.command.Help;
 import io.leveret.ctl.command.Verb;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The list of commands, in the order of the help text. */
+/** All commands, in the order of the help text. A new class of verbs needs a line here. */
 public final class Verbs {
     public static final List<Verb> ALL = Stream.of(
-                    List.of(new Verb(
-                            "help",
-                            "Help",
-                            "Displays usage information for a command",
-                            "(<command> | --list-commands)",
-                            List.of("--list-commands"),
-                            0,
-                            1,
-                            Verbs::help)),
-                    NodeVerbs.version(),
-                    NodeVerbs.nodes(),
-                    ProcessVerbs.all(),
-                    NodeVerbs.cluster(),
-                    MemberVerbs.all(),
-                    SetAsideVerbs.all(),
-                    QueueVerbs.replication(),
-                    UserVerbs.all(),
-                    PermissionVerbs.all(),
-                    ListingVerbs.all(),
-                    HealthVerbs.all(),
-                    ListenerVerbs.all(),
-                    LoginVerbs.all(),
-                    LogVerbs.all(),
-                    ThreadVerbs.all(),
-                    MachineVerbs.all(),
-                    ParameterVerbs.all(),
-                    ShovelVerbs.all(),
-                    FederationVerbs.all(),
-                    MigrateVerb.all(),
-                    StandbyVerbs.all(),
-                    PolicyVerbs.all(),
-                    VhostVerbs.all(),
-                    NodeVerbs.settings(),
-                    UnsupportedVerbs.algorithms(),
-                    DefinitionVerbs.all(),
                     BackupVerbs.all(),
-                    FeatureVerbs.all(),
                     ConnectionVerbs.all(),
-                    ListenerVerbs.operations(),
-                    QueueVerbs.queues(),
-                    QuorumVerbs.all(),
+                    DefinitionVerbs.all(),
+                    FeatureVerbs.all(),
+                    FederationVerbs.all(),
+                    HealthVerbs.all(),
+                    HelpVerbs.all(() -> Verbs.ALL),
+                    ListenerVerbs.all(),
+                    ListingVerbs.all(),
+                    LogVerbs.all(),
+                    LoginVerbs.all(),
+                    MachineVerbs.all(),
+                    MemberVerbs.all(),
+                    MigrateVerb.all(),
+                    NodeVerbs.all(),
+                    ParameterVerbs.all(),
+                    PermissionVerbs.all(),
                     PluginVerbs.all(),
+                    PolicyVerbs.all(),
+                    ProcessVerbs.all(),
+                    QueueVerbs.all(),
+                    QuorumVerbs.all(),
+                    SetAsideVerbs.all(),
+                    ShovelVerbs.all(),
+                    StandbyVerbs.all(),
+                    SupportVerbs.all(() -> Verbs.ALL),
+                    ThreadVerbs.all(),
+                    ThresholdVerbs.all(),
+                    UnsupportedVerbs.all(),
                     UpgradeVerbs.all(),
-                    SupportVerbs.reports(),
-                    SupportVerbs.formalities(),
-                    NodeVerbs.deprecated(),
-                    UnsupportedVerbs.all())
+                    UserVerbs.all(),
+                    VhostVerbs.all())
             .flatMap(List::stream)
+            .sorted(Comparator.comparing(Verb::group).thenComparing(Verb::name))
             .toList();
 
     private static final double NEAR = 0.85;
 
     private Verbs() {}
 
-    private static void help(Call call) {
-        if (call.has("list-commands")) {
-            call.print(Help.commands(ALL));
-            return;
-        }
-        if (call.arguments().isEmpty()) {
-            call.print(Help.overview(call.program(), ALL));
-            return;
-        }
-        Verb verb = find(call.argument(0));
-        if (verb == null) {
-            throw CtlFailure.error(CtlFailure.USAGE, "\nCommand '" + call.argument(0) + "' not found.");
-        }
-        call.print(Help.of(verb, call.program()));
-    }
-
     public static @Nullable Verb find(String name) {
-        return ALL.stream().filter(verb -> verb.name().equals(name)).findFirst().orElse(null);
+        return Verb.find(ALL, name);
     }
 
     /** The command with the most similar name, or null when none is similar enough. */

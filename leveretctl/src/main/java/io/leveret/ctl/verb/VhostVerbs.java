@@ -4,7 +4,9 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -17,91 +19,58 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for vhosts and their limits. */
 final class VhostVerbs {
-    private static final String GROUP = "Virtual hosts";
     private static final Set<String> COLUMNS =
             Set.of("name", "description", "tags", "default_queue_type", "tracing", "cluster_state");
     private static final List<String> LIMITS = List.of("max-connections", "max-queues");
 
-    private static final List<Verb> VERBS = List.of(
-            new Verb(
-                    "add_vhost",
-                    GROUP,
-                    "Creates a virtual host",
-                    "<vhost> [--description <description> --tags \"<tag1>,<tag2>,<...>\""
-                            + " --default-queue-type <quorum|classic|stream>]",
-                    List.of("--description=", "--tags=", "--default-queue-type="),
-                    1,
-                    1,
-                    VhostVerbs::add),
-            new Verb(
-                    "clear_vhost_limits",
-                    GROUP,
-                    "Clears virtual host limits",
-                    "[--vhost <vhost>]",
-                    List.of(),
-                    0,
-                    0,
-                    VhostVerbs::clearLimits),
-            new Verb("delete_vhost", GROUP, "Deletes a virtual host", "<vhost>", List.of(), 1, 1, VhostVerbs::delete),
-            new Verb(
-                    "list_vhost_limits",
-                    GROUP,
-                    "Displays configured virtual host limits",
-                    "[--vhost <vhost>] [--global] [--no-table-headers]",
-                    List.of("--global"),
-                    0,
-                    0,
-                    VhostVerbs::listLimits),
-            new Verb(
-                    "list_vhosts",
-                    GROUP,
-                    "Lists virtual hosts",
-                    "[--no-table-headers] [<column> ...] [--timeout <timeout>]",
-                    List.of(),
-                    0,
-                    Verb.ANY_NUMBER,
-                    VhostVerbs::list),
-            new Verb(
-                    "set_vhost_limits",
-                    GROUP,
-                    "Sets virtual host limits",
-                    "[--vhost <vhost>] <definition>",
-                    List.of(),
-                    1,
-                    1,
-                    VhostVerbs::setLimits),
-            new Verb(
-                    "set_vhost_tags",
-                    GROUP,
-                    "Sets virtual host tags",
-                    "<vhost> <tag> [...]",
-                    List.of(),
-                    1,
-                    Verb.ANY_NUMBER,
-                    VhostVerbs::setTags),
-            new Verb(
-                    "trace_off",
-                    GROUP,
-                    "Stops copying messages to the exchange amq.rabbitmq.trace",
-                    "[--vhost <vhost>]",
-                    List.of(),
-                    0,
-                    0,
-                    call -> trace(call, false)),
-            new Verb(
-                    "trace_on",
-                    GROUP,
-                    "Copies all messages that clients publish or get to the exchange amq.rabbitmq.trace",
-                    "[--vhost <vhost>]",
-                    List.of(),
-                    0,
-                    0,
-                    call -> trace(call, true)));
-
     private VhostVerbs() {}
 
     static List<Verb> all() {
-        return VERBS;
+        return List.of(
+                Verb.of(
+                                "restart_vhost",
+                                Group.VHOSTS,
+                                "Checks that a virtual host runs, as all of them do",
+                                VhostVerbs::restartVhost)
+                        .withOptions(Option.VHOST),
+                Verb.of("add_vhost", Group.VHOSTS, "Creates a virtual host", VhostVerbs::add)
+                        .withArguments("<vhost>")
+                        .withOptions(
+                                Option.value("--description", "<description>", "A description of the virtual host"),
+                                Option.value("--tags", "<tag,...>", "Its tags, separated by commas"),
+                                Option.value(
+                                        "--default-queue-type",
+                                        "<type>",
+                                        "classic or quorum, for queues that are declared without a type")),
+                Verb.of("clear_vhost_limits", Group.VHOSTS, "Clears virtual host limits", VhostVerbs::clearLimits)
+                        .withOptions(Option.VHOST),
+                Verb.of("delete_vhost", Group.VHOSTS, "Deletes a virtual host", VhostVerbs::delete)
+                        .withArguments("<vhost>"),
+                Verb.of(
+                                "list_vhost_limits",
+                                Group.VHOSTS,
+                                "Displays configured virtual host limits",
+                                VhostVerbs::listLimits)
+                        .withOptions(Option.VHOST, Option.flag("--global", "Lists the limits of all virtual hosts")),
+                Verb.of("list_vhosts", Group.VHOSTS, "Lists virtual hosts", VhostVerbs::list)
+                        .withColumns(COLUMNS),
+                Verb.of("set_vhost_limits", Group.VHOSTS, "Sets virtual host limits", VhostVerbs::setLimits)
+                        .withArguments("<definition>")
+                        .withOptions(Option.VHOST),
+                Verb.of("set_vhost_tags", Group.VHOSTS, "Sets virtual host tags", VhostVerbs::setTags)
+                        .withArguments("<vhost> <tag> [...]", 1, Verb.ANY_NUMBER),
+                Verb.of(
+                                "trace_off",
+                                Group.VHOSTS,
+                                "Stops copying messages to the exchange amq.rabbitmq.trace",
+                                call -> trace(call, false))
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "trace_on",
+                                Group.VHOSTS,
+                                "Copies all messages that clients publish or get to the exchange amq.rabbitmq.trace",
+                                call -> trace(call, true))
+                        .withOptions(Option.VHOST));
     }
 
     private static void add(Call call) {
@@ -230,5 +199,18 @@ final class VhostVerbs {
                 ControlClient.accepted(answer);
             }
         }
+    }
+
+    private static void restartVhost(Call call) {
+        boolean isMissing = call.client()
+                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
+                .isMissing();
+        String where = "'" + call.vhost() + "' on node '" + call.node() + "'";
+        call.say("Trying to restart vhost " + where + " ...");
+        if (isMissing) {
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE, "Failed to start vhost " + where + ": there is no such virtual host");
+        }
+        call.print("Vhost '" + call.vhost() + "' is already running on node '" + call.node() + "'");
     }
 }

@@ -4,15 +4,34 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
 import io.leveret.model.ByteSize;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Commands that set the thresholds of the memory and disk alarms. */
-final class Thresholds {
-    private Thresholds() {}
+final class ThresholdVerbs {
+    private ThresholdVerbs() {}
 
-    static void setMemory(Call call) {
+    static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                                "set_disk_free_limit",
+                                Group.CONFIGURATION,
+                                "Sets the disk_free_limit setting",
+                                ThresholdVerbs::setDisk)
+                        .withArguments("<disk_limit> | mem_relative <fraction>", 1, 2),
+                Verb.of(
+                                "set_vm_memory_high_watermark",
+                                Group.CONFIGURATION,
+                                "Sets the vm_memory_high_watermark setting",
+                                ThresholdVerbs::setMemory)
+                        .withArguments("<fraction> | absolute <value>", 1, 2));
+    }
+
+    private static void setMemory(Call call) {
         if (call.argument(0).equals("absolute")) {
             if (call.arguments().size() < 2) {
                 throw new UsageFailure("Error (argument validation): not enough arguments.");
@@ -29,7 +48,7 @@ final class Thresholds {
         put(call, "/node/memory-limit", Texts.NODES.objectNode().put("fraction", fraction));
     }
 
-    static void setDisk(Call call) {
+    private static void setDisk(Call call) {
         if (call.argument(0).equals("mem_relative")) {
             if (call.arguments().size() < 2) {
                 throw new UsageFailure("Error (argument validation): not enough arguments.");
@@ -68,7 +87,7 @@ final class Thresholds {
     }
 
     private static long bytes(String text) {
-        return ByteSize.parse(text).orElseThrow(Thresholds::bad);
+        return ByteSize.parse(text).orElseThrow(ThresholdVerbs::bad);
     }
 
     private static UsageFailure bad() {

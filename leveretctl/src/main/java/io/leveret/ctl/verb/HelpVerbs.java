@@ -1,0 +1,58 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Help;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Commands about the CLI itself. They need no node. */
+final class HelpVerbs {
+    private HelpVerbs() {}
+
+    /** @param verbs all commands */
+    static List<Verb> all(Supplier<List<Verb>> verbs) {
+        return List.of(
+                Verb.of("help", Group.HELP, "Displays usage information for a command", call -> help(call, verbs.get()))
+                        .withArguments("[<command>]", 0, 1)
+                        .withOptions(Option.flag("--list-commands", "Lists the commands without the usage line")),
+                Verb.of("version", Group.HELP, "Displays CLI tools version", HelpVerbs::version),
+                Verb.of(
+                                "autocomplete",
+                                Group.HELP,
+                                "Lists the commands that start with a prefix",
+                                call -> autocomplete(call, verbs.get()))
+                        .withArguments("<prefix>"));
+    }
+
+    private static void help(Call call, List<Verb> verbs) {
+        if (call.has("list-commands")) {
+            call.print(Help.commands(verbs));
+            return;
+        }
+        if (call.arguments().isEmpty()) {
+            call.print(Help.overview(call.program(), verbs));
+            return;
+        }
+        Verb verb = Verb.find(verbs, call.argument(0));
+        if (verb == null) {
+            throw CtlFailure.error(CtlFailure.USAGE, "\nCommand '" + call.argument(0) + "' not found.");
+        }
+        call.print(Help.of(verb, call.program()));
+    }
+
+    private static void version(Call call) {
+        String version = HelpVerbs.class.getPackage().getImplementationVersion();
+        call.print(version == null ? "unknown" : version);
+    }
+
+    private static void autocomplete(Call call, List<Verb> verbs) {
+        verbs.stream()
+                .map(Verb::name)
+                .filter(name -> name.startsWith(call.argument(0)))
+                .forEach(call::print);
+    }
+}

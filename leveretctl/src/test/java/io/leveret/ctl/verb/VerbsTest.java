@@ -1,0 +1,70 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import io.leveret.ctl.command.CommandLineParser;
+import io.leveret.ctl.command.Help;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.Verb;
+import org.junit.jupiter.api.Test;
+
+/** Tests what follows from the declarations of the verbs: help, and the options that each accepts. */
+class VerbsTest extends CtlTest {
+    @Test
+    void theHelpOfEachVerbDescribesAllItsOptions() {
+        assertThat(Verbs.ALL).extracting(Verb::name).doesNotHaveDuplicates();
+        for (Verb verb : Verbs.ALL) {
+            String help = Help.of(verb, "rabbitmqctl").replaceAll("\\s", "");
+            for (Option option : CommandLineParser.options(verb)) {
+                assertThat(help)
+                        .as(verb.name())
+                        .contains(option.spellings())
+                        .contains(option.description().replace(" ", ""));
+            }
+        }
+    }
+
+    @Test
+    void theHelpOfAListingNamesItsColumns() {
+        assertThat(run("list_queues", "--help").out()).contains("Columns", "\n  messages_ready\n", "--online");
+    }
+
+    @Test
+    void eachHeadingOfTheOverviewStandsOnce() {
+        assertThat(run("help").out().lines().filter(line -> line.endsWith(":")))
+                .hasSizeGreaterThan(20)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anOptionOfAnotherVerbIsRefused() {
+        Run run = run("list_users", "--priority", "1");
+        assertThat(run.status()).isEqualTo(64);
+        assertThat(run.err()).contains("Invalid options for this command:\n--priority : ");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aGeneralOptionWithoutEffectGivesAWarningUnlessQuiet() {
+        answers.put("GET /users", "200 []");
+        assertThat(run("-p", "a", "list_users", "--no-table-headers", "-t", "5"))
+                .isEqualTo(new Run(0, "Listing users ...\n", "Warning: --vhost has no effect on 'list_users'.\n"));
+        assertThat(run("-q", "list_users", "-p", "a")).isEqualTo(new Run(0, "", ""));
+        assertThat(run("list_users", "-p", "a", "--formatter", "json").err()).isEmpty();
+    }
+
+    @Test
+    void aVerbThatUsesTheVhostDoesNotWarn() {
+        answers.put("DELETE /queues/a/q/contents", "204");
+        assertThat(run("-p", "a", "purge_queue", "q"))
+                .isEqualTo(new Run(0, "Purging queue 'q' in vhost 'a' ...\n", ""));
+    }
+
+    @Test
+    void deleteQueueHasTheShortOptionsOfRabbitmqctl() {
+        answers.put("GET /queues/%2F/q", "200 {}");
+        answers.put("DELETE /queues/%2F/q?if-empty=true&if-unused=true", "204");
+        assertThat(run("delete_queue", "-e", "-u", "q").status()).isZero();
+    }
+}
