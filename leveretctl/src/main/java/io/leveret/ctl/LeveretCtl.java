@@ -78,7 +78,12 @@ public final class LeveretCtl {
             }
             Call call = call(name, parts);
             warnOfIgnoredOptions(verb, call);
-            verb.action().run(call);
+            if (call.has("dry-run")
+                    && verb.options().stream().noneMatch(own -> own.name().equals("dry-run"))) {
+                call.say("Dry run: '" + name + "' was not run.");
+            } else {
+                verb.action().run(call);
+            }
             return 0;
         } catch (UsageFailure e) {
             err.println(String.valueOf(e.getMessage()).replace("%s", program));

@@ -34,7 +34,7 @@ public final class CommandLineParser {
             Option.flag("--table-headers", "Prints the table header (default)"),
             Option.flag("--longnames", "Not needed: long node names always work")
                     .or("-l"),
-            Option.ignored("--dry-run", ""),
+            Option.flag("--dry-run", "Checks the command line, and does not run the command"),
             Option.ignored("--vhost", "<vhost>").or("-p"),
             Option.ignored("--printer", "<printer>"),
             Option.ignored("--erlang-cookie", "<cookie>"));

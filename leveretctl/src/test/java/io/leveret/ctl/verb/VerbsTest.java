@@ -67,4 +67,15 @@ class VerbsTest extends CtlTest {
         answers.put("DELETE /queues/%2F/q?if-empty=true&if-unused=true", "204");
         assertThat(run("delete_queue", "-e", "-u", "q").status()).isZero();
     }
+
+    @Test
+    void aDryRunSendsNothingUnlessTheVerbHasOneOfItsOwn() {
+        assertThat(run("delete_vhost", "shop", "--dry-run"))
+                .isEqualTo(new Run(0, "Dry run: 'delete_vhost' was not run.\n", ""));
+        assertThat(requests).isEmpty();
+
+        answers.put("GET /nodes", "200 []");
+        run("forget_cluster_node", "--dry-run", "b@h");
+        assertThat(requests).endsWith("GET /nodes/b%40h/only-copies");
+    }
 }
