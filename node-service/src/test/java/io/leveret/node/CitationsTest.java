@@ -22,6 +22,9 @@ class CitationsTest {
     private static final List<String> ENDINGS = List.of(".java", ".md", ".html", ".yml", ".xml", ".properties", ".sql");
 
     private static final Pattern DOCUMENT = Pattern.compile("(?<![\\w/.-])([\\w./-]*[A-Za-z][\\w-]*\\.md)\\b");
+    /** A page of the manual, in the checkout or where the Debian package installs it. */
+    private static final Pattern PAGE = Pattern.compile("(?:docs|/usr/share/doc/leveret)/([\\w/-]+\\.md)");
+
     private static final Pattern SECTION = Pattern.compile("([\\w./-]+\\.md)[)}`]*, \"([^\"]+)\"");
     private static final Pattern NUMBER = Pattern.compile("\\.md[)}`]* §");
     /** The end of a line, with the comment marker that begins the next one. */
@@ -34,6 +37,24 @@ class CitationsTest {
             String content = Files.readString(file, StandardCharsets.UTF_8);
             if (content.contains(".md") && !file.endsWith("CitationsTest.java")) {
                 wrongIn(content, file).forEach(each -> wrong.add(CHECKOUT.relativize(file) + ": " + each));
+            }
+        }
+
+        assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void scriptsAndDeploymentFilesCiteExistingPages() throws IOException {
+        List<String> wrong = new ArrayList<>();
+        for (String name : List.of("bin", "deploy", "Dockerfile")) {
+            try (Stream<Path> all = Files.walk(CHECKOUT.resolve(name))) {
+                for (Path file : all.filter(each -> Files.isRegularFile(each) && !each.toString().contains("target")).toList()) {
+                    for (MatchResult each : matches(PAGE, Files.readString(file, StandardCharsets.ISO_8859_1))) {
+                        if (!Files.exists(CHECKOUT.resolve("docs").resolve(each.group(1)))) {
+                            wrong.add(CHECKOUT.relativize(file) + ": there is no " + each.group());
+                        }
+                    }
+                }
             }
         }
 

@@ -27,19 +27,15 @@ class DocumentationTest {
 
     private static final List<String> MODULES =
             List.of("shared-model", "node-service", "admin-ui", "leveretctl", "system-tests");
-    private static final List<String> PAGES_FOR_ENGINEERS = List.of(
-            "ARCHITECTURE.md",
-            "BENCHMARKS.md",
-            "CONTRIBUTING.md",
-            "DECISIONS.md",
-            "docs/internals/control-api.md",
-            "docs/internals/formats.md",
-            "docs/internals/replication.md");
+    private static final List<String> FOR_ENGINEERS =
+            List.of("ARCHITECTURE.md", "BENCHMARKS.md", "CONTRIBUTING.md", "DECISIONS.md", "docs/internals");
 
     /** A type in backquotes, optionally with its package and a nested type. */
     private static final Pattern TYPE =
             Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z]\\w*)(?:\\.([A-Z][a-z]\\w*))?(?:\\.\\w+)?`");
 
+    private static final Pattern TYPE_WITH_PACKAGE = Pattern.compile("`((?:[a-z]+\\.)+[A-Z][a-z]\\w*)");
+    private static final Pattern TEST_CLASS = Pattern.compile("`([A-Z]\\w+(?:IT|Test))`");
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|interface|record|enum) +([A-Z]\\w*)");
     private static final Pattern NAMED = Pattern.compile("(LEVERET_\\w+)");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
@@ -73,25 +69,45 @@ class DocumentationTest {
     }
 
     @Test
-    void thePagesForEngineersNameOnlyExistingTypes() throws IOException {
+    void thePagesForEngineersNameOnlyExistingTypesInTheirPackages() throws IOException {
         Set<String> declared = new TreeSet<>();
+        List<Path> sources = new ArrayList<>();
         for (String module : MODULES) {
             for (Path file : files(module + "/src")) {
                 if (file.toString().endsWith(".java")) {
+                    sources.add(file);
                     declared.addAll(found(DECLARED, file));
                 }
             }
         }
 
         List<String> missing = new ArrayList<>();
-        for (String page : PAGES_FOR_ENGINEERS) {
-            for (String type : found(TYPE, CHECKOUT.resolve(page))) {
+        for (Path page : pages().stream().filter(DocumentationTest::isForEngineers).toList()) {
+            for (String type : found(TYPE, page)) {
                 if (!declared.contains(type)) {
-                    missing.add(page + ": " + type);
+                    missing.add(CHECKOUT.relativize(page) + ": " + type);
+                }
+            }
+            for (String type : found(TYPE_WITH_PACKAGE, page)) {
+                if (sources.stream().noneMatch(each -> each.endsWith(type.replace('.', '/') + ".java"))) {
+                    missing.add(CHECKOUT.relativize(page) + ": " + type);
                 }
             }
         }
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void thePagesForOperatorsNameNoTestClasses() throws IOException {
+        for (String folder : List.of("docs/install", "docs/operating", "docs/reference")) {
+            for (Path page : files(folder)) {
+                assertThat(found(TEST_CLASS, page)).as(page.toString()).isEmpty();
+            }
+        }
+    }
+
+    private static boolean isForEngineers(Path page) {
+        return FOR_ENGINEERS.stream().map(CHECKOUT::resolve).anyMatch(page::startsWith);
     }
 
     private static List<Path> files(String folder) throws IOException {

@@ -99,7 +99,7 @@ class MetricsTest {
             absent.addAll(absent("detailed", get(ALL_FAMILIES)));
         }
         String page = Files.readString(Path.of("..", "docs/operating/monitoring.md"));
-        List<String> explained = page.substring(page.indexOf("## What is absent"))
+        List<String> explained = page.substring(page.indexOf("## Missing metrics"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> CODE.matcher(line.split("\\|")[1]).results())

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * What became of each queue when this node was forced to start, or returned after a forced start of another one. See
- * docs/operating/recovery.md, "The report". Immutable.
+ * docs/operating/recovery.md, "The force_boot report". Immutable.
  */
 public record ForceBootReport(List<Line> lines) {
     private static final String FILE = "force-boot-report";
