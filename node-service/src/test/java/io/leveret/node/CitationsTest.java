@@ -48,7 +48,9 @@ class CitationsTest {
         List<String> wrong = new ArrayList<>();
         for (String name : List.of("bin", "deploy", "Dockerfile")) {
             try (Stream<Path> all = Files.walk(CHECKOUT.resolve(name))) {
-                for (Path file : all.filter(each -> Files.isRegularFile(each) && !each.toString().contains("target")).toList()) {
+                for (Path file : all.filter(each ->
+                                Files.isRegularFile(each) && !each.toString().contains("target"))
+                        .toList()) {
                     for (MatchResult each : matches(PAGE, Files.readString(file, StandardCharsets.ISO_8859_1))) {
                         if (!Files.exists(CHECKOUT.resolve("docs").resolve(each.group(1)))) {
                             wrong.add(CHECKOUT.relativize(file) + ": there is no " + each.group());

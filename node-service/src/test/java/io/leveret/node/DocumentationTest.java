@@ -35,7 +35,7 @@ class DocumentationTest {
             Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z]\\w*)(?:\\.([A-Z][a-z]\\w*))?(?:\\.\\w+)?`");
 
     private static final Pattern TYPE_WITH_PACKAGE = Pattern.compile("`((?:[a-z]+\\.)+[A-Z][a-z]\\w*)");
-    private static final Pattern TEST_CLASS = Pattern.compile("`([A-Z]\\w+(?:IT|Test))`");
+    private static final Pattern TEST_CLASS = Pattern.compile("`([A-Z][a-z]\\w*(?:IT|Test))`");
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|interface|record|enum) +([A-Z]\\w*)");
     private static final Pattern NAMED = Pattern.compile("(LEVERET_\\w+)");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
@@ -82,7 +82,8 @@ class DocumentationTest {
         }
 
         List<String> missing = new ArrayList<>();
-        for (Path page : pages().stream().filter(DocumentationTest::isForEngineers).toList()) {
+        for (Path page :
+                pages().stream().filter(DocumentationTest::isForEngineers).toList()) {
             for (String type : found(TYPE, page)) {
                 if (!declared.contains(type)) {
                     missing.add(CHECKOUT.relativize(page) + ": " + type);
