@@ -39,7 +39,7 @@
     <!-- Boot manages 5.5; 5.7 is the line whose open-source behaviour was tried for this project. -->
     <hazelcast.version>5.7.0</hazelcast.version>
     <!-- RatisInternals reaches private parts of this version. -->
-    <ratis.version>3.2.2</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Persistent maps: a change to a definition copies a path, not the map. -->
     <pcollections.version>4.0.2</pcollections.version>

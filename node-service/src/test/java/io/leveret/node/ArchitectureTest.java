@@ -1,8 +1,10 @@
 package io.leveret.node;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -111,6 +113,16 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(Thread.class)
+                .check(classes);
+    }
+
+    @Test
+    void onlyRatisInternalsReachesPrivateMembers() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.RatisInternals")
+                .should()
+                .callMethodWhere(target(nameMatching("(try)?[sS]etAccessible|privateLookupIn")))
                 .check(classes);
     }
 

@@ -2,7 +2,6 @@ package io.leveret.node.cluster.raft;
 
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * When this node votes, and when it stands for election. Raft wants a node to vote whatever its own log says about its
  * membership, because a change of voters that was interrupted may need that vote (Ongaro, "Consensus: Bridging Theory and
- * Practice", section 4.1). In Ratis 3.2.2 a node that is joining refuses to vote, and one that is leaving ends itself
+ * Practice", section 4.1). In Ratis a node that is joining refuses to vote, and one that is leaving ends itself
  * with its first election. Then a cluster of two never has a leader again. So here every node votes, and only a voter
  * stands. Any thread.
  */
@@ -34,7 +33,7 @@ final class Candidacy {
         if (started != null) {
             synchronized (started) {
                 if (started.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
-                    RatisInternals.call(started, "startAsPeer", RaftPeerRole.FOLLOWER);
+                    RatisInternals.startAsFollower(started);
                 }
             }
         }
@@ -55,11 +54,9 @@ final class Candidacy {
         // Ratis changes its role under this lock.
         synchronized (own) {
             isStanding = mayStand(own);
-            RatisInternals.call(RatisInternals.call(own, "getRole"), "setLeaderElectionPause", !isStanding);
+            RatisInternals.pauseElections(own, !isStanding);
             if (isStanding && own.getInfo().isCandidate() && own.getInfo().isAlive()) {
-                // It has become a candidate without an election, and has no timer that would begin one.
-                RatisInternals.call(
-                        own, "changeToFollowerAndPersistMetadata", own.getInfo().getCurrentTerm(), false, "is a voter");
+                RatisInternals.becomeFollower(own);
             }
         }
     }

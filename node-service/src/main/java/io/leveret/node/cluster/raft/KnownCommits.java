@@ -112,9 +112,7 @@ final class KnownCommits {
                     && log.isOpened()
                     && log.contains(entry)
                     && log.updateCommitIndex(entry.getIndex(), entry.getTerm(), false)) {
-                RatisInternals.call(
-                        RatisInternals.call(RatisInternals.call(division, "getState"), "getStateMachineUpdater"),
-                        "notifyUpdater");
+                RatisInternals.wakeApplyingThread(division);
             }
         }
     }

@@ -15,11 +15,13 @@ import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -30,6 +32,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -66,6 +69,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final FaultHandler faults;
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private volatile boolean hasSnapshot;
+    private volatile @Nullable RaftStorageDirectory folders;
 
     MetadataStateMachine(Applier applier, FaultHandler faults) {
         this.applier = applier;
@@ -84,9 +88,11 @@ final class MetadataStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, groupId, raftStorage);
                             removeFailedInstalls(raftStorage.getStorageDir().getTmpDir());
+                            folders = raftStorage.getStorageDir();
+                            restoreDigests(raftStorage.getStorageDir().getStateMachineDir());
                             storage.init(raftStorage);
                             RaftFsyncs.recovered(raftStorage.getStorageDir());
-                            RaftFsyncs.guardInstalls(server.getDivision(groupId), raftStorage.getStorageDir(), faults);
+
                             load(raftStorage.getStorageDir().getStateMachineDir());
                         },
                         IOException.class);
@@ -99,6 +105,19 @@ final class MetadataStateMachine extends BaseStateMachine {
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(folder.toPath(), "snapshot-*")) {
             for (Path each : leftovers) {
                 FileTree.delete(each);
+            }
+        }
+    }
+
+    /**
+     * A node may stop between a snapshot and its digest. Ratis would prefer an older snapshot then, which the log may no
+     * longer reach. A snapshot has a checksum of its own, so the digest can be written again.
+     */
+    private static void restoreDigests(File folder) {
+        for (File each : Objects.requireNonNullElse(folder.listFiles(), new File[0])) {
+            if (SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(each.getName()).matches()
+                    && !MD5FileUtil.getDigestFileForFile(each).exists()) {
+                MD5FileUtil.computeAndSaveMd5ForFile(each);
             }
         }
     }
@@ -117,11 +136,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             StoredFormat.refuseIfUnknown(path, e);
             throw new IOException("the metadata snapshot " + path + " is damaged", e);
         }
-        if (snapshot.getFile().getFileDigest() == null) {
-            // The node stopped after it wrote the snapshot and before it wrote the digest. The snapshot has a valid
-            // checksum of its own, so the digest can be written again.
-            remember(path, snapshot.getTermIndex());
-        }
+
         setLastAppliedTermIndex(snapshot.getTermIndex());
         applier.reloaded(point(snapshot.getTermIndex()), image);
     }
@@ -137,9 +152,15 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
+    /** Ratis calls this when it has received a whole snapshot, just before it renames it into place. */
     @Override
     public void pause() {
-        // Ratis calls this once per chunk of a snapshot that is being installed.
+        try {
+            RaftFsyncs.received(Objects.requireNonNull(folders));
+        } catch (IOException e) {
+            faults.fatal("the metadata snapshot from the leader cannot be fsynced", e);
+            throw new UncheckedIOException(e);
+        }
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -170,14 +191,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         Path path =
                 storage.getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
         new AtomicFile(path).write(ImageBytes.encode(image));
-        remember(path, applied);
-        return applied.getIndex();
-    }
-
-    private void remember(Path path, TermIndex at) {
         MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(path.toFile());
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(path, digest), at));
+        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(path, digest), applied));
         hasSnapshot = true;
+        return applied.getIndex();
     }
 
     /** Ratis asks with each entry, and would list the folder each time until there is a snapshot. */

@@ -5,8 +5,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.client.impl.RaftClientRpcWithProxy;
 import org.apache.ratis.protocol.RaftPeer;
@@ -17,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a member return under another address. Ratis 3.2.2 keeps the first address that it has heard for a name, for as long
+ * Lets a member return under another address. Ratis keeps the first address that it has heard for a name, for as long
  * as the process runs. Any thread.
  */
 final class RaftAddresses {
@@ -34,25 +32,8 @@ final class RaftAddresses {
 
     /** From now on these nodes are called at these addresses. */
     void update(Collection<RaftPeer> peers) {
-        tables.forEach(table -> peers.forEach(peer -> update(table, peer)));
-    }
-
-    private static void update(PeerProxyMap<?> table, RaftPeer peer) {
-        Map<?, ?> byName = (Map<?, ?>) RatisInternals.value(table, "peers");
-        Object former;
-        synchronized (RatisInternals.value(table, "resetLock")) {
-            former = byName.get(peer.getId());
-            if (former == null
-                    || ((RaftPeer) RatisInternals.call(former, "getPeer"))
-                            .getAddress()
-                            .equals(peer.getAddress())) {
-                return;
-            }
-            byName.remove(peer.getId());
-            table.addRaftPeers(List.of(peer));
-        }
-        ((Optional<?>) RatisInternals.call(former, "setNullProxyAndClose"))
-                .ifPresent(connection -> Interruption.withoutWaiting(() -> close((Closeable) connection)));
+        tables.forEach(table -> peers.forEach(peer -> RatisInternals.replaceAddress(table, peer)
+                .ifPresent(former -> Interruption.withoutWaiting(() -> close(former)))));
     }
 
     private static void close(Closeable connection) {

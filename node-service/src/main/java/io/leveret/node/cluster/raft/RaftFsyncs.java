@@ -1,17 +1,14 @@
 package io.leveret.node.cluster.raft;
 
 import io.leveret.node.runtime.AtomicFile;
-import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
-/** The fsyncs that Ratis 3.2.2 leaves out. Without them a power cut takes back what this node has told the others. */
+/** The fsyncs that Ratis leaves out. Without them a power cut takes back what this node has told the others. */
 final class RaftFsyncs {
     private RaftFsyncs() {}
 
@@ -38,22 +35,8 @@ final class RaftFsyncs {
         AtomicFile.fsyncFolder(storage.getRoot().toPath());
     }
 
-    /**
-     * Makes a snapshot from the leader durable before it replaces the former snapshots and the log. Ratis has no callback
-     * between its last write and the rename, but asks a private supplier for the target folder at that moment.
-     */
-    @SuppressWarnings("unchecked") // the field has this type
-    static void guardInstalls(RaftServer.Division division, RaftStorageDirectory storage, FaultHandler faults) {
-        Object manager = RatisInternals.value(RatisInternals.value(division, "state"), "snapshotManager");
-        Supplier<File> target = (Supplier<File>) RatisInternals.value(manager, "snapshotDir");
-        RatisInternals.set(manager, "snapshotDir", (Supplier<File>) () -> {
-            try {
-                FileTree.fsync(storage.getTmpDir().toPath());
-            } catch (IOException e) {
-                faults.fatal("the metadata snapshot from the leader cannot be fsynced", e);
-                throw new UncheckedIOException(e);
-            }
-            return target.get();
-        });
+    /** Makes a snapshot from the leader durable before it replaces the former snapshots and the log. */
+    static void received(RaftStorageDirectory storage) throws IOException {
+        FileTree.fsync(storage.getTmpDir().toPath());
     }
 }

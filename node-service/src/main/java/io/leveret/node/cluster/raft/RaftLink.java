@@ -210,13 +210,13 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         return information.isLeader() ? self : information.getLeaderId();
     }
 
-    /** See {@link FollowerAppends}, {@link LeaderAppends} and {@link RaftAddresses}. */
+    /** See {@link LeaderAppends} and {@link RaftAddresses}. */
     void mendAppends(long nowNanos) {
         RaftServer.Division division = division();
         if (division == null) {
             return;
         }
-        FollowerAppends.mend(division);
+
         LeaderAppends.repeatVoters(division);
         if (leader() != null) {
             addresses.update(division.getRaftConf().getCurrentPeers());

@@ -22,7 +22,7 @@ public record RaftRoles(@Nullable NodeName leader, List<NodeName> voters, List<N
         }
         List<NodeName> voters = store.voters().stream().sorted().toList();
         List<NodeName> learners = voters.contains(store.localNode())
-                ? LeaderAppends.appenders(division)
+                ? RatisInternals.appenders(division)
                         .map(each -> new NodeName(each.getFollowerId().toString()))
                         .filter(each -> !voters.contains(each))
                         .toList()

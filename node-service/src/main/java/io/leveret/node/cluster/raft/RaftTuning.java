@@ -85,6 +85,8 @@ final class RaftTuning {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(PREALLOCATED_BYTES));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf(SNAPSHOT_CHUNK_BYTES));
+        // By default a follower chains its appends, and after one failure all later ones fail until it restarts.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // This would add a log entry per commit without a benefit: a starting node waits for the leader's commit index
         // anyway.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);

@@ -18,7 +18,7 @@ class LeaderAppendsTest extends MetadataStores {
     void aFollowerGetsMetadataAfterTheLeaderStoppedSendingThem() throws Exception {
         startAll();
         String leader = leader();
-        LogAppender stopped = LeaderAppends.appenders(stores.get(leader).raft().division())
+        LogAppender stopped = RatisInternals.appenders(stores.get(leader).raft().division())
                 .findFirst()
                 .orElseThrow();
         String follower = stopped.getFollower().getId().toString();

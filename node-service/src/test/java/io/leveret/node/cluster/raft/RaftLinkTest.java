@@ -82,7 +82,7 @@ class RaftLinkTest {
                             && isLost.compareAndSet(false, true)) {
                         RaftLink leader = links.get(1 - own);
                         leader.reconnect(links.get(own).self());
-                        await().until(() -> LeaderAppends.appenders(leader.division())
+                        await().until(() -> RatisInternals.appenders(leader.division())
                                 .noneMatch(sending -> ((LogAppenderBase) sending).hasPendingDataRequests()));
                     }
                 }));
