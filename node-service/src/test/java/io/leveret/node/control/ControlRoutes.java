@@ -8,7 +8,7 @@ import java.util.List;
 public final class ControlRoutes {
     private ControlRoutes() {}
 
-    /** Method and path of each, such as {@code PUT queues/{}/{}}. */
+    /** Method and path of each, such as {@code PUT queues/{vhost}/{queue}}. */
     @SuppressWarnings("NullAway") // no route is called
     public static List<String> names() {
         return ControlApi.routes(new Resources(null, null), new SystemClock()).names();

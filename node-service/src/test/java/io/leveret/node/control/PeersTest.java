@@ -290,28 +290,26 @@ class PeersTest {
     void theHealthOfAnotherNodeIncludesItsAlarms() {
         answers(PEERS.get(0), "/node/report", "{\"node\":\"b\",\"figures\":{\"disk_free_alarm\":true}}");
         answers(PEERS.get(1), "/node/report", "{\"node\":\"c\",\"figures\":{\"disk_free_alarm\":false}}");
-        Answer ofB = handle(List.of("healthchecks", "node", "b"), List.of("b"));
+        Answer ofB = handle(List.of("healthchecks", "node", "b"));
         assertThat(ofB.status()).isEqualTo(503);
         assertThat(ofB.body().toString()).contains("disk space").doesNotContain("memory");
-        assertThat(handle(List.of("healthchecks", "node", "c"), List.of("c")).status())
-                .isEqualTo(200);
+        assertThat(handle(List.of("healthchecks", "node", "c")).status()).isEqualTo(200);
         servers.get(PEERS.get(1)).stop(0);
-        assertThat(handle(List.of("healthchecks", "node", "c"), List.of("c")).status())
-                .isEqualTo(503);
+        assertThat(handle(List.of("healthchecks", "node", "c")).status()).isEqualTo(503);
     }
 
     private Answer health(String check) {
-        return handle(List.of("health", "checks", check), List.of());
+        return handle(List.of("health", "checks", check));
     }
 
-    private Answer handle(List<String> path, List<String> parts) {
+    private Answer handle(List<String> path) {
         ControlScope scope = scope();
         Routes routes = new Routes();
         new HealthResource(new Resources(new Running(scope), peers), clock).addTo(routes);
-        return routes.find("GET", path)
-                .handler()
+        Routes.Match match = routes.find("GET", path);
+        return match.handler()
                 .handle(new ControlRequest(
-                        "GET", parts, Map.of(), Map.of(), new byte[0], null, new RequestMemory(0).share()));
+                        "GET", match.parts(), Map.of(), Map.of(), new byte[0], null, new RequestMemory(0).share()));
     }
 
     private record Running(ControlScope scope) implements NodeControl {

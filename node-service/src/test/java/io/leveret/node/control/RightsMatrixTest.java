@@ -88,69 +88,74 @@ class RightsMatrixTest {
         String key = "{\"routing_key\":\"" + KEY + "\"}";
         Map<String, Object> toOther = Map.of("x-dead-letter-exchange", "other");
         return List.of(
-                new Row("PUT queues/{}/{}", "/queues/%2F/new", "{}", "configure:new", declareQueue("new", Map.of())),
                 new Row(
-                        "PUT queues/{}/{}",
+                        "PUT queues/{vhost}/{queue}",
+                        "/queues/%2F/new",
+                        "{}",
+                        "configure:new",
+                        declareQueue("new", Map.of())),
+                new Row(
+                        "PUT queues/{vhost}/{queue}",
                         "/queues/%2F/new",
                         deadLetters,
                         "configure:new read:new write:other",
                         declareQueue("new", toOther)),
                 new Row(
-                        "PUT queues/{}/{}",
+                        "PUT queues/{vhost}/{queue}",
                         "/queues/%2F/dead-lettering",
                         deadLetters,
                         "configure:dead-lettering",
                         declareQueue("dead-lettering", toOther)),
                 new Row(
-                        "PUT queues/{}/{}",
+                        "PUT queues/{vhost}/{queue}",
                         "/queues/%2F/n%0Aew",
                         "{}",
                         "configure:new",
                         declareQueue("n\new", Map.of())),
                 new Row(
-                        "DELETE queues/{}/{}",
+                        "DELETE queues/{vhost}/{queue}",
                         "/queues/%2F/queue",
                         "",
                         "configure:queue",
                         new AMQP.Queue.Delete.Builder().queue("queue").build()),
                 new Row(
-                        "DELETE queues/{}/{}/contents",
+                        "DELETE queues/{vhost}/{queue}/contents",
                         "/queues/%2F/queue/contents",
                         "",
                         "read:queue",
                         new AMQP.Queue.Purge.Builder().queue("queue").build()),
                 new Row(
-                        "POST queues/{}/{}/get",
+                        "POST queues/{vhost}/{queue}/get",
                         "/queues/%2F/queue/get",
                         "{\"count\":1,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}",
                         "read:queue",
                         new AMQP.Basic.Get.Builder().queue("queue").build()),
                 new Row(
-                        "PUT exchanges/{}/{}",
+                        "PUT exchanges/{vhost}/{exchange}",
                         "/exchanges/%2F/new",
                         "{}",
                         "configure:new",
                         declareExchange("new", Map.of())),
                 new Row(
-                        "PUT exchanges/{}/{}",
+                        "PUT exchanges/{vhost}/{exchange}",
                         "/exchanges/%2F/new",
                         alternate,
                         "configure:new read:new write:other",
                         declareExchange("new", Map.of("alternate-exchange", "other"))),
                 new Row(
-                        "PUT exchanges/{}/{}",
+                        "PUT exchanges/{vhost}/{exchange}",
                         "/exchanges/%2F/other",
                         alternate,
                         "configure:other",
                         declareExchange("other", Map.of("alternate-exchange", "other"))),
                 new Row(
-                        "DELETE exchanges/{}/{}",
+                        "DELETE exchanges/{vhost}/{exchange}",
                         "/exchanges/%2F/other",
                         "",
                         "configure:other",
                         new AMQP.Exchange.Delete.Builder().exchange("other").build()),
                 new Row(
-                        "POST exchanges/{}/{}/publish",
+                        "POST exchanges/{vhost}/{exchange}/publish",
                         "/exchanges/%2F/topic/publish",
                         "{\"properties\":{},\"payload\":\"\",\"routing_key\":\"" + KEY + "\"}",
                         "write:topic topic-write:" + KEY,
@@ -159,13 +164,13 @@ class RightsMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "POST exchanges/{}/{}/publish",
+                        "POST exchanges/{vhost}/{exchange}/publish",
                         "/exchanges/%2F/amq.default/publish",
                         "{\"properties\":{},\"payload\":\"\",\"routing_key\":\"nosuch\"}",
                         "write:amq.default",
                         new AMQP.Basic.Publish.Builder().routingKey("nosuch").build()),
                 new Row(
-                        "POST bindings/{}/e/{}/q/{}",
+                        "POST bindings/{vhost}/e/{exchange}/q/{destination}",
                         "/bindings/%2F/e/topic/q/queue",
                         key,
                         "write:queue read:topic topic-read:" + KEY,
@@ -175,7 +180,7 @@ class RightsMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "DELETE bindings/{}/e/{}/q/{}/{}",
+                        "DELETE bindings/{vhost}/e/{exchange}/q/{destination}/{key}",
                         "/bindings/%2F/e/topic/q/queue/" + KEY,
                         "",
                         "write:queue read:topic topic-read:" + KEY,
@@ -185,7 +190,7 @@ class RightsMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "POST bindings/{}/e/{}/e/{}",
+                        "POST bindings/{vhost}/e/{exchange}/e/{destination}",
                         "/bindings/%2F/e/topic/e/other",
                         key,
                         "write:other read:topic topic-read:" + KEY,
@@ -195,7 +200,7 @@ class RightsMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "DELETE bindings/{}/e/{}/e/{}/{}",
+                        "DELETE bindings/{vhost}/e/{exchange}/e/{destination}/{key}",
                         "/bindings/%2F/e/topic/e/other/" + KEY,
                         "",
                         "write:other read:topic topic-read:" + KEY,
@@ -205,7 +210,7 @@ class RightsMatrixTest {
                                 .routingKey(KEY)
                                 .build()),
                 new Row(
-                        "GET aliveness-test/{}",
+                        "GET aliveness-test/{vhost}",
                         "/aliveness-test/%2F",
                         "",
                         "configure:aliveness-test write:amq.default read:aliveness-test",
@@ -213,7 +218,7 @@ class RightsMatrixTest {
     }
 
     static List<Row> withoutAmqp() {
-        String start = "POST queues/{}/{}/moves";
+        String start = "POST queues/{vhost}/{queue}/moves";
         String moves = "/queues/%2F/queue/moves";
         String both = "read:queue write:amq.default";
         return List.of(
@@ -226,9 +231,9 @@ class RightsMatrixTest {
                         "{\"action\":\"dead_letter\"}",
                         "read:dead-lettering",
                         null),
-                new Row("GET queues/{}/{}/moves", moves, "", "read:queue", null),
-                new Row("DELETE queues/{}/{}/moves", moves, "", "read:queue", null),
-                new Row("GET queues/{}/{}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
+                new Row("GET queues/{vhost}/{queue}/moves", moves, "", "read:queue", null),
+                new Row("DELETE queues/{vhost}/{queue}/moves", moves, "", "read:queue", null),
+                new Row("GET queues/{vhost}/{queue}/tail", "/queues/%2F/queue/tail", "", "read:queue", null));
     }
 
     private static Method declareQueue(String name, Map<String, Object> arguments) {
@@ -267,8 +272,8 @@ class RightsMatrixTest {
     @Test
     void everyOperationHasARow() {
         Set<String> known = rows().stream().map(Row::route).collect(Collectors.toCollection(HashSet::new));
-        known.add("POST queues/{}/{}/actions"); // for administrators
-        known.add("PUT queues/{}/{}/leader"); // for administrators
+        known.add("POST queues/{vhost}/{queue}/actions"); // for administrators
+        known.add("PUT queues/{vhost}/{queue}/leader"); // for administrators
         withoutAmqp().forEach(row -> known.add(row.route()));
         assertThat(ControlRoutes.names())
                 .filteredOn(route -> !route.startsWith("GET "))

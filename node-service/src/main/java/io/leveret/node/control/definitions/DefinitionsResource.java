@@ -38,9 +38,9 @@ public final class DefinitionsResource {
                         request -> Answer.of(DefinitionsExport.all(
                                 resources.cluster().image().definitions(),
                                 resources.scope().version())))
-                .add("GET", "definitions/{}", this::exportVhost)
+                .add("GET", "definitions/{vhost}", this::exportVhost)
                 .add("POST", "definitions", request -> importAll(request, null))
-                .add("POST", "definitions/{}", this::importVhost)
+                .add("POST", "definitions/{vhost}", this::importVhost)
                 .add("GET", "imports", request -> Answer.of(importsOfAllNodes()))
                 .add("GET", "node/imports", request -> Answer.of(List.copyOf(underWay.values())));
     }
@@ -62,17 +62,17 @@ public final class DefinitionsResource {
 
     private Answer exportVhost(ControlRequest request) {
         var image = resources.cluster().image().definitions();
-        if (image.vhost(request.vhost(0)) == null) {
+        if (image.vhost(request.vhost()) == null) {
             throw ControlRefusal.badRequest("vhost_not_found");
         }
-        return Answer.of(DefinitionsExport.of(image, request.vhost(0)));
+        return Answer.of(DefinitionsExport.of(image, request.vhost()));
     }
 
     private Answer importVhost(ControlRequest request) {
-        if (resources.cluster().image().definitions().vhost(request.vhost(0)) == null) {
+        if (resources.cluster().image().definitions().vhost(request.vhost()) == null) {
             throw ControlRefusal.noVhost();
         }
-        return importAll(request, request.vhost(0));
+        return importAll(request, request.vhost());
     }
 
     /** @param only the vhost of all objects in the file; null when each object names its own */

@@ -2,8 +2,8 @@ package io.leveret.node.control.http;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
  */
 public record ControlRequest(
         String method,
-        List<String> parts,
+        Map<String, String> parts,
         Map<String, String> query,
         Map<String, String> headers,
         byte[] body,
@@ -29,14 +29,14 @@ public record ControlRequest(
         return user == null ? OPERATOR : user.value();
     }
 
-    public String part(int index) {
-        return parts.get(index);
+    public String part(String variable) {
+        return Objects.requireNonNull(parts.get(variable), () -> "the route has no {" + variable + "}");
     }
 
     /** The vhost in the path. An invalid name is answered like an unknown one. */
-    public VhostName vhost(int index) {
+    public VhostName vhost() {
         try {
-            return new VhostName(parts.get(index));
+            return new VhostName(part("vhost"));
         } catch (IllegalArgumentException e) {
             throw ControlRefusal.notFound();
         }

@@ -1,13 +1,13 @@
 package io.leveret.node.control.http;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers by method and path. Built once, then read by any thread. */
 public final class Routes {
-    /** A variable in a path. */
-    private static final String VARIABLE = "{}";
 
     private final List<Route> all = new ArrayList<>();
 
@@ -18,20 +18,21 @@ public final class Routes {
     }
 
     /** The handler for a path, with the values of the path's variables. */
-    public record Match(Handler handler, List<String> parts) {}
+    public record Match(Handler handler, Map<String, String> parts) {}
 
     /** A row of the table. */
     private record Route(String method, List<String> pattern, Handler handler) {
         @Nullable
-        List<String> parts(List<String> path) {
+        Map<String, String> parts(List<String> path) {
             if (path.size() != pattern.size()) {
                 return null;
             }
-            List<String> parts = new ArrayList<>();
+            Map<String, String> parts = new HashMap<>();
             for (int i = 0; i < path.size(); i++) {
-                if (pattern.get(i).equals(VARIABLE)) {
-                    parts.add(path.get(i));
-                } else if (!pattern.get(i).equals(path.get(i))) {
+                String segment = pattern.get(i);
+                if (segment.startsWith("{")) {
+                    parts.put(segment.substring(1, segment.length() - 1), path.get(i));
+                } else if (!segment.equals(path.get(i))) {
                     return null;
                 }
             }
@@ -39,7 +40,7 @@ public final class Routes {
         }
     }
 
-    /** @param path such as {@code queues/{}/{}}; if two paths match, the one that was added first is used */
+    /** @param path such as {@code queues/{vhost}/{queue}}; if two paths match, the one that was added first is used */
     public Routes add(String method, String path, Handler handler) {
         all.add(new Route(method, List.of(path.split("/")), handler));
         return this;
@@ -55,7 +56,7 @@ public final class Routes {
         });
     }
 
-    /** The method and path of every route, such as {@code PUT queues/{}/{}}. */
+    /** The method and path of every route, such as {@code PUT queues/{vhost}/{queue}}. */
     public List<String> names() {
         return all.stream()
                 .map(route -> route.method() + " " + String.join("/", route.pattern()))
@@ -71,7 +72,7 @@ public final class Routes {
     public Match find(String method, List<String> path) {
         boolean isThere = false;
         for (Route route : all) {
-            List<String> parts = route.parts(path);
+            Map<String, String> parts = route.parts(path);
             if (parts != null && route.method().equals(method)) {
                 return new Match(route.handler(), parts);
             }

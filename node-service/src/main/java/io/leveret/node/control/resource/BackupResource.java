@@ -43,9 +43,9 @@ public final class BackupResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "backup/{}/{}/read", this::read)
-                .add("POST", "backup/{}/{}/restore", this::restore)
-                .add("POST", "backup/{}/{}/write", this::write);
+        routes.add("POST", "backup/{vhost}/{queue}/read", this::read)
+                .add("POST", "backup/{vhost}/{queue}/restore", this::restore)
+                .add("POST", "backup/{vhost}/{queue}/write", this::write);
     }
 
     /** @param next the body of the request for the next page; null after the last */
@@ -74,7 +74,7 @@ public final class BackupResource {
         if (leader == null) {
             throw ControlRefusal.unavailable("it has no leader");
         }
-        String path = PercentEncoding.path("backup", request.part(0), request.part(1)) + "/" + action;
+        String path = PercentEncoding.path("backup", request.part("vhost"), request.part("queue")) + "/" + action;
         if (leader.equals(resources.scope().store().localNode())) {
             return null;
         }

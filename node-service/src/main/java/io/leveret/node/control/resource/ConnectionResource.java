@@ -37,16 +37,16 @@ public final class ConnectionResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "connections", request -> Answer.of(connections(Selection.ALL)))
-                .add("GET", "connections/{}", this::connection)
-                .add("DELETE", "connections/{}", this::close)
-                .add("GET", "connections/{}/channels", this::channelsOfConnection)
-                .add("GET", "vhosts/{}/connections", this::connectionsOfVhost)
-                .add("GET", "vhosts/{}/channels", this::channelsOfVhost)
+                .add("GET", "connections/{connection}", this::connection)
+                .add("DELETE", "connections/{connection}", this::close)
+                .add("GET", "connections/{connection}/channels", this::channelsOfConnection)
+                .add("GET", "vhosts/{vhost}/connections", this::connectionsOfVhost)
+                .add("GET", "vhosts/{vhost}/channels", this::channelsOfVhost)
                 .add("GET", "channels", request -> Answer.of(channels(false, Selection.ALL)))
-                .add("GET", "channels/{}", this::channel)
+                .add("GET", "channels/{channel}", this::channel)
                 .add("GET", "consumers", request -> Answer.of(consumers()))
-                .add("GET", "consumers/{}", this::consumersOfVhost)
-                .add("DELETE", "node/connections/{}", this::closeHere);
+                .add("GET", "consumers/{vhost}", this::consumersOfVhost)
+                .add("DELETE", "node/connections/{connection}", this::closeHere);
     }
 
     private List<ConnectionView> connections(Selection selection) {
@@ -60,7 +60,7 @@ public final class ConnectionResource {
     }
 
     private ConnectionView find(ControlRequest request) {
-        String name = request.part(0);
+        String name = request.part("connection");
         return connections(Selection.ALL.withSamples(request)).stream()
                 .filter(connection -> connection.name().equals(name))
                 .findFirst()
@@ -72,9 +72,9 @@ public final class ConnectionResource {
     }
 
     private Answer connectionsOfVhost(ControlRequest request) {
-        resources.imageWith(request.vhost(0));
+        resources.imageWith(request.vhost());
         return Answer.of(connections(Selection.ALL).stream()
-                .filter(connection -> connection.vhost().equals(request.part(0)))
+                .filter(connection -> connection.vhost().equals(request.part("vhost")))
                 .toList());
     }
 
@@ -104,7 +104,7 @@ public final class ConnectionResource {
         boolean isClosed = resources
                 .scope()
                 .connections()
-                .close(request.part(0), request.query().getOrDefault("reason", DEFAULT_REASON));
+                .close(request.part("connection"), request.query().getOrDefault("reason", DEFAULT_REASON));
         if (!isClosed) {
             throw ControlRefusal.notFound();
         }
@@ -161,7 +161,7 @@ public final class ConnectionResource {
 
     private Answer channel(ControlRequest request) {
         return Answer.of(channels(true, Selection.ALL.withSamples(request)).stream()
-                .filter(channel -> channel.name().equals(request.part(0)))
+                .filter(channel -> channel.name().equals(request.part("channel")))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound));
     }
@@ -169,14 +169,14 @@ public final class ConnectionResource {
     private Answer channelsOfConnection(ControlRequest request) {
         find(request);
         return Answer.of(channels(false, Selection.ALL).stream()
-                .filter(channel -> channel.connection().name().equals(request.part(0)))
+                .filter(channel -> channel.connection().name().equals(request.part("connection")))
                 .toList());
     }
 
     private Answer channelsOfVhost(ControlRequest request) {
-        resources.imageWith(request.vhost(0));
+        resources.imageWith(request.vhost());
         return Answer.of(channels(false, Selection.ALL).stream()
-                .filter(channel -> channel.vhost().equals(request.part(0)))
+                .filter(channel -> channel.vhost().equals(request.part("vhost")))
                 .toList());
     }
 
@@ -188,7 +188,7 @@ public final class ConnectionResource {
     }
 
     private Answer consumersOfVhost(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         resources.imageWith(vhost);
         return Answer.of(consumers().stream()
                 .filter(consumer -> consumer.queue().vhost().equals(vhost.value()))

@@ -48,26 +48,26 @@ public final class ExchangeResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "exchanges", this::all)
-                .add("GET", "exchanges/{}", this::ofVhost)
-                .add("GET", "exchanges/{}/{}", this::one)
-                .add("PUT", "exchanges/{}/{}", this::declare)
-                .add("DELETE", "exchanges/{}/{}", this::delete)
-                .add("GET", "exchanges/{}/{}/bindings/source", this::bindingsFrom)
-                .add("GET", "exchanges/{}/{}/bindings/source/page", this::pageOfBindings)
-                .add("GET", "exchanges/{}/{}/bindings/destination", this::bindingsToExchange)
-                .add("GET", "queues/{}/{}/bindings", this::bindingsToQueue)
+                .add("GET", "exchanges/{vhost}", this::ofVhost)
+                .add("GET", "exchanges/{vhost}/{exchange}", this::one)
+                .add("PUT", "exchanges/{vhost}/{exchange}", this::declare)
+                .add("DELETE", "exchanges/{vhost}/{exchange}", this::delete)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source", this::bindingsFrom)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source/page", this::pageOfBindings)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/destination", this::bindingsToExchange)
+                .add("GET", "queues/{vhost}/{queue}/bindings", this::bindingsToQueue)
                 .add("GET", "bindings", this::allBindings)
-                .add("GET", "bindings/{}", this::bindingsOfVhost);
+                .add("GET", "bindings/{vhost}", this::bindingsOfVhost);
         addPair(routes, "q", Kind.QUEUE);
         addPair(routes, "e", Kind.EXCHANGE);
     }
 
     private void addPair(Routes routes, String letter, Kind kind) {
-        String path = "bindings/{}/e/{}/" + letter + "/{}";
+        String path = "bindings/{vhost}/e/{exchange}/" + letter + "/{destination}";
         routes.add("GET", path, request -> Answer.of(between(request, kind, binding -> true)))
                 .add("POST", path, request -> bind(request, kind))
-                .add("GET", path + "/{}", request -> Answer.of(named(request, kind)))
-                .add("DELETE", path + "/{}", request -> unbind(request, kind));
+                .add("GET", path + "/{key}", request -> Answer.of(named(request, kind)))
+                .add("DELETE", path + "/{key}", request -> unbind(request, kind));
     }
 
     private static ExchangeName name(VhostName vhost, String part) {
@@ -79,7 +79,7 @@ public final class ExchangeResource {
     }
 
     static ExchangeName name(ControlRequest request) {
-        return name(request.vhost(0), request.part(1));
+        return name(request.vhost(), request.part("exchange"));
     }
 
     private Answer all(ControlRequest request) {
@@ -104,10 +104,10 @@ public final class ExchangeResource {
     }
 
     private Answer ofVhost(ControlRequest request) {
-        ClusterImage image = resources.imageWith(request.vhost(0));
+        ClusterImage image = resources.imageWith(request.vhost());
         ClusterView.Matchers matchers = new ClusterView.Matchers(image);
         ExchangeStats exchangeStats = exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL);
-        return Answer.of(image.definitions().exchanges(request.vhost(0)).values().stream()
+        return Answer.of(image.definitions().exchanges(request.vhost()).values().stream()
                 .map(exchange -> view(exchange, matchers, exchangeStats, false))
                 .toList());
     }
@@ -230,8 +230,8 @@ public final class ExchangeResource {
     }
 
     private Answer bindingsOfVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost(0)).definitions();
-        return Answer.of(views(image, request.vhost(0), binding -> true));
+        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
+        return Answer.of(views(image, request.vhost(), binding -> true));
     }
 
     /** The binding of each queue to the default exchange. */
@@ -266,9 +266,9 @@ public final class ExchangeResource {
     }
 
     private List<BindingView> between(ControlRequest request, Kind kind, Predicate<BindingView> which) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         DefinitionsImage image = resources.imageWith(vhost).definitions();
-        ExchangeName source = name(vhost, request.part(1));
+        ExchangeName source = name(vhost, request.part("exchange"));
         Destination destination = destination(request, kind);
         return views(
                         image,
@@ -281,24 +281,24 @@ public final class ExchangeResource {
     }
 
     private static Destination destination(ControlRequest request, Kind kind) {
-        String part = request.part(2);
+        String part = request.part("destination");
         return new Destination(kind, kind == Kind.EXCHANGE && part.equals(DEFAULT_IN_PATHS) ? "" : part);
     }
 
     private BindingView named(ControlRequest request, Kind kind) {
-        return between(request, kind, view -> view.isNamedBy(request.part(3))).stream()
+        return between(request, kind, view -> view.isNamedBy(request.part("key"))).stream()
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound);
     }
 
     private void checkAccess(ControlRequest request, Kind kind, String bindingKey) {
         UserRights rights = resources.rights(request);
-        VhostName vhost = request.vhost(0);
-        ExchangeName source = name(vhost, request.part(1));
+        VhostName vhost = request.vhost();
+        ExchangeName source = name(vhost, request.part("exchange"));
         if (kind == Kind.QUEUE) {
-            rights.bind(new QueueName(vhost, request.part(2)), source, bindingKey);
+            rights.bind(new QueueName(vhost, request.part("destination")), source, bindingKey);
         } else {
-            rights.bind(name(vhost, request.part(2)), source, bindingKey);
+            rights.bind(name(vhost, request.part("destination")), source, bindingKey);
         }
     }
 
@@ -307,9 +307,9 @@ public final class ExchangeResource {
         String key = ShortString.checked("routing_key", text(body.path("routing_key")));
         checkAccess(request, kind, key);
         Map<String, Object> arguments = Json.object(body.path("arguments"));
-        String source = name(request.vhost(0), request.part(1)).value();
+        String source = name(request.vhost(), request.part("exchange")).value();
         String destination = destination(request, kind).name();
-        var vhost = resources.vhost(request, request.vhost(0));
+        var vhost = resources.vhost(request, request.vhost());
         Await.result(
                 kind == Kind.QUEUE
                         ? vhost.bindQueue(destination, source, key, arguments, NOBODY)
@@ -329,7 +329,7 @@ public final class ExchangeResource {
     private Answer unbind(ControlRequest request, Kind kind) {
         BindingView binding = named(request, kind);
         checkAccess(request, kind, binding.routingKey());
-        var vhost = resources.vhost(request, request.vhost(0));
+        var vhost = resources.vhost(request, request.vhost());
         Await.result(
                 kind == Kind.QUEUE
                         ? vhost.unbindQueue(

@@ -33,7 +33,7 @@ public final class FeatureResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "feature-flags", this::list).add("PUT", "feature-flags/{}/enable", this::enable);
+        routes.add("GET", "feature-flags", this::list).add("PUT", "feature-flags/{flag}/enable", this::enable);
     }
 
     private static FeatureView feature(String name, String description) {
@@ -52,7 +52,7 @@ public final class FeatureResource {
     }
 
     private Answer enable(ControlRequest request) {
-        String name = request.part(0);
+        String name = request.part("flag");
         for (Feature each : Feature.values()) {
             if (each.flag().equals(name)) {
                 resources.require(each);

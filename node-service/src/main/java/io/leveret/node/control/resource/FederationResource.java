@@ -36,9 +36,9 @@ public final class FederationResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "federation-links", request -> Answer.of(all(vhost -> true)))
-                .add("GET", "federation-links/{}", this::ofVhost)
+                .add("GET", "federation-links/{vhost}", this::ofVhost)
                 .add("GET", "node/federation-links", request -> Answer.of(here()))
-                .add("POST", "federation-links/{}/{}/restart", this::restart);
+                .add("POST", "federation-links/{vhost}/{link}/restart", this::restart);
     }
 
     private Bridges bridges() {
@@ -46,7 +46,7 @@ public final class FederationResource {
     }
 
     private Answer ofVhost(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         resources.imageWith(vhost);
         return Answer.of(all(vhost::equals));
     }
@@ -93,8 +93,8 @@ public final class FederationResource {
     }
 
     private Answer restart(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
-        String id = request.part(1);
+        VhostName vhost = request.vhost();
+        String id = request.part("link");
         FederationLinkView link = all(vhost::equals).stream()
                 .filter(each -> each.id().equals(id) && each.node() != null)
                 .findFirst()

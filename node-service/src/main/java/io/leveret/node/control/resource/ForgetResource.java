@@ -31,20 +31,20 @@ public final class ForgetResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "nodes/{}/only-copies", request -> answer(OnlyCopy.of(imageWith(request), node(request))))
-                .add("DELETE", "nodes/{}", this::forget)
+        routes.add("GET", "nodes/{node}/only-copies", request -> answer(OnlyCopy.of(imageWith(request), node(request))))
+                .add("DELETE", "nodes/{node}", this::forget)
                 .add(
                         "GET",
-                        "node/process/members/{}/only-copies",
+                        "node/process/members/{node}/only-copies",
                         request -> NodeResource.answered(() -> answer(storedOnlyCopies(request))))
                 .add(
                         "DELETE",
-                        "node/process/members/{}",
+                        "node/process/members/{node}",
                         request -> NodeResource.answered(() -> forgetOffline(request)));
     }
 
     private static NodeName node(ControlRequest request) {
-        return new NodeName(request.part(0));
+        return new NodeName(request.part("node"));
     }
 
     private ClusterImage imageWith(ControlRequest request) {

@@ -44,12 +44,12 @@ public final class HealthResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "healthchecks/node", request -> node(localName()))
-                .add("GET", "healthchecks/node/{}", request -> node(request.part(0)))
+                .add("GET", "healthchecks/node/{node}", request -> node(request.part("node")))
                 .add("GET", "health/checks/alarms", request -> alarms())
                 .add("GET", "health/checks/local-alarms", request -> localAlarms())
-                .add("GET", "health/checks/certificate-expiration/{}/{}", this::certificates)
-                .add("GET", "health/checks/port-listener/{}", this::port)
-                .add("GET", "health/checks/protocol-listener/{}", this::protocol)
+                .add("GET", "health/checks/certificate-expiration/{within}/{unit}", this::certificates)
+                .add("GET", "health/checks/port-listener/{port}", this::port)
+                .add("GET", "health/checks/protocol-listener/{protocol}", this::protocol)
                 .add("GET", "health/checks/virtual-hosts", request -> ok())
                 .add("GET", "health/checks/node-is-mirror-sync-critical", request -> mirrorSyncCritical())
                 .add("GET", "health/checks/node-is-quorum-critical", request -> quorumCritical());
@@ -119,12 +119,13 @@ public final class HealthResource {
     }
 
     private Answer certificates(ControlRequest request) {
-        Double days = DAYS.get(request.part(1));
-        if (!request.part(0).matches("[0-9]{1,5}") || days == null) {
+        Double days = DAYS.get(request.part("unit"));
+        if (!request.part("within").matches("[0-9]{1,5}") || days == null) {
             throw ControlRefusal.badRequest("Invalid expiration value.");
         }
-        double seconds =
-                Integer.parseInt(request.part(0)) * days * Duration.ofDays(1).toSeconds();
+        double seconds = Integer.parseInt(request.part("within"))
+                * days
+                * Duration.ofDays(1).toSeconds();
         Instant by = Instant.ofEpochMilli(clock.currentTimeMillis()).plusSeconds((long) seconds);
         List<Map<String, Object>> expired = resources.scope().certificates().read().stream()
                 .filter(each -> each.isExpiringBy(by))
@@ -160,10 +161,10 @@ public final class HealthResource {
     }
 
     private Answer port(ControlRequest request) {
-        if (!request.part(0).matches("[0-9]{1,5}")) {
+        if (!request.part("port").matches("[0-9]{1,5}")) {
             throw ControlRefusal.badRequest("Invalid port");
         }
-        int port = Integer.parseInt(request.part(0));
+        int port = Integer.parseInt(request.part("port"));
         List<Integer> ports = resources.scope().listeners().open().stream()
                 .map(ListenerView::port)
                 .toList();
@@ -173,7 +174,7 @@ public final class HealthResource {
     }
 
     private Answer protocol(ControlRequest request) {
-        String asked = request.part(0);
+        String asked = request.part("protocol");
         String protocol = asked.startsWith("amqp0") || asked.equals("amqp091") ? "amqp" : asked;
         List<String> protocols = resources.scope().listeners().open().stream()
                 .map(ListenerView::protocol)

@@ -20,7 +20,7 @@ public final class LeaderResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("PUT", "queues/{}/{}/leader", this::move);
+        routes.add("PUT", "queues/{vhost}/{queue}/leader", this::move);
     }
 
     private Answer move(ControlRequest request) {

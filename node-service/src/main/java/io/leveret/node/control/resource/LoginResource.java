@@ -21,9 +21,12 @@ public final class LoginResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "auth/attempts/{}", request -> at(request, "", list(LoginAttempts::protocols)))
-                .add("GET", "auth/attempts/{}/source", request -> at(request, "/source", list(LoginAttempts::sources)))
-                .add("DELETE", "auth/attempts/{}", request -> at(request, "", LoginResource::reset))
+        routes.add("GET", "auth/attempts/{node}", request -> at(request, "", list(LoginAttempts::protocols)))
+                .add(
+                        "GET",
+                        "auth/attempts/{node}/source",
+                        request -> at(request, "/source", list(LoginAttempts::sources)))
+                .add("DELETE", "auth/attempts/{node}", request -> at(request, "", LoginResource::reset))
                 .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
                 .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
     }
@@ -45,7 +48,7 @@ public final class LoginResource {
 
     /** Answers for this node, or forwards the request to the node that it names. */
     private Answer at(ControlRequest request, String what, Function<LoginAttempts, Answer> here) {
-        NodeName node = new NodeName(request.part(0));
+        NodeName node = new NodeName(request.part("node"));
         ControlScope scope = resources.scope();
         if (node.equals(scope.store().localNode())) {
             return here.apply(scope.authenticator().attempts());

@@ -47,9 +47,9 @@ public final class MaintenanceResource {
                 .add("PUT", "node/maintenance", this::drain)
                 .add("DELETE", "node/maintenance", request -> setDraining(false))
                 .add("GET", "maintenance", request -> ofAllNodes())
-                .add("GET", "nodes/{}/maintenance", atNode(() -> progress(false)))
-                .add("PUT", "nodes/{}/maintenance", atNode(() -> setDraining(true)))
-                .add("DELETE", "nodes/{}/maintenance", atNode(() -> setDraining(false)))
+                .add("GET", "nodes/{node}/maintenance", atNode(() -> progress(false)))
+                .add("PUT", "nodes/{node}/maintenance", atNode(() -> setDraining(true)))
+                .add("DELETE", "nodes/{node}/maintenance", atNode(() -> setDraining(false)))
                 .add("GET", "rebalance/queues", request -> rebalancePlan())
                 .add("POST", "rebalance/queues", this::rebalance);
     }
@@ -77,7 +77,7 @@ public final class MaintenanceResource {
     private Routes.Handler atNode(Supplier<Answer> here) {
         return request -> {
             Delegation nodes = new Delegation(resources.cluster());
-            return nodes.at(nodes.running(request.part(0)), request, OWN, here);
+            return nodes.at(nodes.running(request.part("node")), request, OWN, here);
         };
     }
 

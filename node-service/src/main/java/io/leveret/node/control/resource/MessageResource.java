@@ -64,9 +64,9 @@ public final class MessageResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "exchanges/{}/{}/publish", this::publish)
-                .add("POST", "queues/{}/{}/get", this::fetch)
-                .add("GET", "aliveness-test/{}", this::aliveness);
+        routes.add("POST", "exchanges/{vhost}/{exchange}/publish", this::publish)
+                .add("POST", "queues/{vhost}/{queue}/get", this::fetch)
+                .add("GET", "aliveness-test/{vhost}", this::aliveness);
     }
 
     private Answer publish(ControlRequest request) {
@@ -241,7 +241,7 @@ public final class MessageResource {
     }
 
     private Answer aliveness(ControlRequest request) {
-        VhostName name = request.vhost(0);
+        VhostName name = request.vhost();
         if (resources.cluster().image().definitions().vhost(name) == null) {
             throw ControlRefusal.notFound();
         }

@@ -44,17 +44,17 @@ public final class MoveResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "queues/{}/{}/moves", this::start)
+        routes.add("POST", "queues/{vhost}/{queue}/moves", this::start)
                 .add(
                         "GET",
-                        "queues/{}/{}/moves",
+                        "queues/{vhost}/{queue}/moves",
                         request -> Answer.of(all(request, new Delegation(resources.cluster()))))
-                .add("DELETE", "queues/{}/{}/moves", this::cancel)
+                .add("DELETE", "queues/{vhost}/{queue}/moves", this::cancel)
                 .add(
                         "GET",
-                        "node/moves/{}/{}",
+                        "node/moves/{vhost}/{queue}",
                         request -> Answer.of(resources.scope().moves().from(readable(request))))
-                .add("DELETE", "node/moves/{}/{}", this::cancelHere);
+                .add("DELETE", "node/moves/{vhost}/{queue}", this::cancelHere);
     }
 
     private QueueName readable(ControlRequest request) {
@@ -80,7 +80,7 @@ public final class MoveResource {
         if (fault != null) {
             throw ControlRefusal.badRequest(fault);
         }
-        String path = PercentEncoding.path("queues", request.part(0), request.part(1), "moves");
+        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "moves");
         return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked));
     }
 
@@ -160,6 +160,6 @@ public final class MoveResource {
     }
 
     private static String localPath(ControlRequest request) {
-        return PercentEncoding.path("node", "moves", request.part(0), request.part(1));
+        return PercentEncoding.path("node", "moves", request.part("vhost"), request.part("queue"));
     }
 }

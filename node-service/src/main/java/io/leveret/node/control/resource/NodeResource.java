@@ -38,8 +38,9 @@ public final class NodeResource {
                 .add("POST", "node/process/stop_app", this::stop)
                 .add("POST", "node/process/force_boot", this::forceBoot)
                 .add("GET", "node/process/force_boot", request -> answered(this::forceBootReport))
-                .add("GET", "node/process/standing/{}", request -> asked(request, MemberControl::standing))
-                .addForOperator("GET", "node/process/opinion/{}", request -> asked(request, MemberControl::opinionOf))
+                .add("GET", "node/process/standing/{node}", request -> asked(request, MemberControl::standing))
+                .addForOperator(
+                        "GET", "node/process/opinion/{node}", request -> asked(request, MemberControl::opinionOf))
                 .add("GET", Greetings.PATH, this::greet)
                 .add("POST", "node/process/reset", request -> reset(resetKind(request)))
                 .add("POST", "node/process/force_reset", request -> reset(MemberControl.Reset.FORCED))
@@ -100,7 +101,7 @@ public final class NodeResource {
     /** A question of another node about itself. */
     private Answer asked(ControlRequest request, BiFunction<MemberControl, NodeName, Object> question) {
         MemberControl member = resources.node().member();
-        NodeName asking = new NodeName(request.part(0));
+        NodeName asking = new NodeName(request.part("node"));
         String cluster = request.query().get("cluster");
         return answered(() -> {
             if (cluster != null && request.user() == null) {

@@ -45,7 +45,7 @@ public final class OverviewResource {
     public void addTo(Routes routes) {
         routes.add("GET", "overview", this::overview)
                 .add("GET", "nodes", request -> Answer.of(nodes(request)))
-                .add("GET", "nodes/{}", this::node);
+                .add("GET", "nodes/{node}", this::node);
     }
 
     private Answer overview(ControlRequest request) {
@@ -178,7 +178,7 @@ public final class OverviewResource {
 
     private Answer node(ControlRequest request) {
         return Answer.of(nodes(request).stream()
-                .filter(node -> node.name().equals(request.part(0)))
+                .filter(node -> node.name().equals(request.part("node")))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound));
     }

@@ -42,15 +42,15 @@ public final class ParameterResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "parameters", request -> Answer.of(all(image(), each -> true)))
-                .add("GET", "parameters/{}", this::ofComponent)
-                .add("GET", "parameters/{}/{}", this::ofVhost)
-                .add("GET", "parameters/{}/{}/{}", this::one)
-                .add("PUT", "parameters/{}/{}/{}", this::put)
-                .add("DELETE", "parameters/{}/{}/{}", this::delete)
+                .add("GET", "parameters/{component}", this::ofComponent)
+                .add("GET", "parameters/{component}/{vhost}", this::ofVhost)
+                .add("GET", "parameters/{component}/{vhost}/{name}", this::one)
+                .add("PUT", "parameters/{component}/{vhost}/{name}", this::put)
+                .add("DELETE", "parameters/{component}/{vhost}/{name}", this::delete)
                 .add("GET", "global-parameters", request -> Answer.of(globals(image())))
-                .add("GET", "global-parameters/{}", this::global)
-                .add("PUT", "global-parameters/{}", this::putGlobal)
-                .add("DELETE", "global-parameters/{}", this::deleteGlobal)
+                .add("GET", "global-parameters/{name}", this::global)
+                .add("PUT", "global-parameters/{name}", this::putGlobal)
+                .add("DELETE", "global-parameters/{name}", this::deleteGlobal)
                 .add("GET", "cluster-name", request -> Answer.of(new NamedView(clusterName(image()))))
                 .add("PUT", "cluster-name", this::putClusterName);
     }
@@ -86,26 +86,27 @@ public final class ParameterResource {
     }
 
     private String shownGlobal(ControlRequest request) {
-        if (isHidden(request.part(0))) {
+        if (isHidden(request.part("name"))) {
             throw ControlRefusal.notFound();
         }
-        return request.part(0);
+        return request.part("name");
     }
 
     private Answer ofComponent(ControlRequest request) {
-        return Answer.of(all(image(), each -> each.component().equals(request.part(0))));
+        return Answer.of(all(image(), each -> each.component().equals(request.part("component"))));
     }
 
     private Answer ofVhost(ControlRequest request) {
-        VhostName vhost = request.vhost(1);
+        VhostName vhost = request.vhost();
         DefinitionsImage image = resources.imageWith(vhost).definitions();
         return Answer.of(all(
                 image,
-                each -> each.component().equals(request.part(0)) && each.vhost().equals(vhost)));
+                each -> each.component().equals(request.part("component"))
+                        && each.vhost().equals(vhost)));
     }
 
     private Answer one(ControlRequest request) {
-        ParameterDefinition found = image().parameter(request.vhost(1), request.part(0), request.part(2));
+        ParameterDefinition found = image().parameter(request.vhost(), request.part("component"), request.part("name"));
         if (found == null) {
             throw ControlRefusal.notFound();
         }
@@ -114,15 +115,15 @@ public final class ParameterResource {
 
     private Answer put(ControlRequest request) {
         JsonNode value = request.required("value");
-        VhostName vhost = request.vhost(1);
+        VhostName vhost = request.vhost();
         if (image().vhost(vhost) == null) {
             throw ControlRefusal.noVhost();
         }
-        refuseIfStatic(vhost, request.part(0), request.part(2));
+        refuseIfStatic(vhost, request.part("component"), request.part("name"));
         return resources.put(
                 request,
                 new DefinitionChange.PutParameter(
-                        definition(vhost, request.part(0), request.part(2), value, request.user())));
+                        definition(vhost, request.part("component"), request.part("name"), value, request.user())));
     }
 
     /** A definitions file may bring a dynamic shovel with the name of a static one. That one can be changed. */
@@ -156,9 +157,10 @@ public final class ParameterResource {
     }
 
     private Answer delete(ControlRequest request) {
-        refuseIfStatic(request.vhost(1), request.part(0), request.part(2));
+        refuseIfStatic(request.vhost(), request.part("component"), request.part("name"));
         return resources.put(
-                request, new DefinitionChange.DeleteParameter(request.vhost(1), request.part(0), request.part(2)));
+                request,
+                new DefinitionChange.DeleteParameter(request.vhost(), request.part("component"), request.part("name")));
     }
 
     private Answer global(ControlRequest request) {
@@ -166,11 +168,11 @@ public final class ParameterResource {
         if (value == null) {
             throw ControlRefusal.notFound();
         }
-        return Answer.of(new GlobalParameterView(request.part(0), value));
+        return Answer.of(new GlobalParameterView(request.part("name"), value));
     }
 
     private Answer putGlobal(ControlRequest request) {
-        ShortString.checked("parameter name", request.part(0));
+        ShortString.checked("parameter name", request.part("name"));
         Object value = Json.value(request.required("value"));
         return resources.put(
                 request,

@@ -30,7 +30,8 @@ public final class PastResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "past/{}", this::everywhere).add("GET", "node/past/{}", request -> Answer.of(here(request)));
+        routes.add("GET", "past/{kind}", this::everywhere)
+                .add("GET", "node/past/{kind}", request -> Answer.of(here(request)));
     }
 
     private Answer everywhere(ControlRequest request) {
@@ -40,7 +41,7 @@ public final class PastResource {
                 .filter(node -> node.isLive() && !node.name().equals(self))
                 .map(ClusterNode::name)
                 .toList();
-        String path = PercentEncoding.path("node", "past", request.part(0))
+        String path = PercentEncoding.path("node", "past", request.part("kind"))
                 + request.query().entrySet().stream()
                         .map(each ->
                                 PercentEncoding.encode(each.getKey()) + "=" + PercentEncoding.encode(each.getValue()))
@@ -73,7 +74,7 @@ public final class PastResource {
 
     private static PastView.Kind kind(ControlRequest request) {
         return Stream.of(PastView.Kind.values())
-                .filter(kind -> kind.word().equals(request.part(0)))
+                .filter(kind -> kind.word().equals(request.part("kind")))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound);
     }

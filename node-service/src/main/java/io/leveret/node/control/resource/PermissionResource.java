@@ -28,18 +28,18 @@ public final class PermissionResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "permissions", request -> Answer.of(all(image())))
-                .add("GET", "permissions/{}/{}", this::one)
-                .add("PUT", "permissions/{}/{}", this::put)
-                .add("DELETE", "permissions/{}/{}", this::delete)
-                .add("GET", "vhosts/{}/permissions", this::ofVhost)
-                .add("GET", "users/{}/permissions", this::ofUser)
+                .add("GET", "permissions/{vhost}/{user}", this::one)
+                .add("PUT", "permissions/{vhost}/{user}", this::put)
+                .add("DELETE", "permissions/{vhost}/{user}", this::delete)
+                .add("GET", "vhosts/{vhost}/permissions", this::ofVhost)
+                .add("GET", "users/{user}/permissions", this::ofUser)
                 .add("GET", "topic-permissions", request -> Answer.of(allTopics(image())))
-                .add("GET", "topic-permissions/{}/{}", this::topicsOf)
-                .add("PUT", "topic-permissions/{}/{}", this::putTopic)
-                .add("DELETE", "topic-permissions/{}/{}", this::deleteTopics)
-                .add("DELETE", "topic-permissions/{}/{}/{}", this::deleteTopic)
-                .add("GET", "vhosts/{}/topic-permissions", this::topicsOfVhost)
-                .add("GET", "users/{}/topic-permissions", this::topicsOfUser);
+                .add("GET", "topic-permissions/{vhost}/{user}", this::topicsOf)
+                .add("PUT", "topic-permissions/{vhost}/{user}", this::putTopic)
+                .add("DELETE", "topic-permissions/{vhost}/{user}", this::deleteTopics)
+                .add("DELETE", "topic-permissions/{vhost}/{user}/{exchange}", this::deleteTopic)
+                .add("GET", "vhosts/{vhost}/topic-permissions", this::topicsOfVhost)
+                .add("GET", "users/{user}/topic-permissions", this::topicsOfUser);
     }
 
     private DefinitionsImage image() {
@@ -71,7 +71,7 @@ public final class PermissionResource {
     }
 
     private Answer one(ControlRequest request) {
-        PermissionDefinition found = image().permission(UserResource.name(request.part(1)), request.vhost(0));
+        PermissionDefinition found = image().permission(UserResource.name(request.part("user")), request.vhost());
         if (found == null) {
             throw ControlRefusal.notFound();
         }
@@ -79,14 +79,14 @@ public final class PermissionResource {
     }
 
     private Answer ofVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost(0)).definitions();
-        return Answer.of(image.permissions(request.vhost(0)).stream()
+        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
+        return Answer.of(image.permissions(request.vhost()).stream()
                 .map(PermissionResource::view)
                 .toList());
     }
 
     private UserName knownUser(ControlRequest request, DefinitionsImage image) {
-        UserName user = UserResource.name(request.part(0));
+        UserName user = UserResource.name(request.part("user"));
         if (image.user(user) == null) {
             throw ControlRefusal.notFound();
         }
@@ -126,28 +126,28 @@ public final class PermissionResource {
     }
 
     private Answer put(ControlRequest request) {
-        UserName user = UserResource.name(request.part(1));
+        UserName user = UserResource.name(request.part("user"));
         PermissionDefinition permission = new PermissionDefinition(
                 user,
-                request.vhost(0),
+                request.vhost(),
                 pattern(request, "configure"),
                 pattern(request, "write"),
                 pattern(request, "read"));
-        checkBoth(request.vhost(0), user);
+        checkBoth(request.vhost(), user);
         return resources.put(request, new DefinitionChange.PutPermission(permission));
     }
 
     private Answer delete(ControlRequest request) {
-        UserName user = UserResource.name(request.part(1));
-        if (image().permission(user, request.vhost(0)) == null) {
+        UserName user = UserResource.name(request.part("user"));
+        if (image().permission(user, request.vhost()) == null) {
             throw ControlRefusal.notFound();
         }
-        return resources.put(request, new DefinitionChange.DeletePermission(user, request.vhost(0)));
+        return resources.put(request, new DefinitionChange.DeletePermission(user, request.vhost()));
     }
 
     private Answer topicsOf(ControlRequest request) {
-        List<TopicPermissionView> found = image().topicPermissions(request.vhost(0)).stream()
-                .filter(each -> each.user().value().equals(request.part(1)))
+        List<TopicPermissionView> found = image().topicPermissions(request.vhost()).stream()
+                .filter(each -> each.user().value().equals(request.part("user")))
                 .map(PermissionResource::view)
                 .toList();
         if (found.isEmpty()) {
@@ -157,8 +157,8 @@ public final class PermissionResource {
     }
 
     private Answer topicsOfVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost(0)).definitions();
-        return Answer.of(image.topicPermissions(request.vhost(0)).stream()
+        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
+        return Answer.of(image.topicPermissions(request.vhost()).stream()
                 .map(PermissionResource::view)
                 .toList());
     }
@@ -172,16 +172,16 @@ public final class PermissionResource {
     }
 
     private Answer putTopic(ControlRequest request) {
-        UserName user = UserResource.name(request.part(1));
-        UnaryOperator<String> expanded = pattern -> TopicPattern.expand(pattern, user, request.vhost(0));
+        UserName user = UserResource.name(request.part("user"));
+        UnaryOperator<String> expanded = pattern -> TopicPattern.expand(pattern, user, request.vhost());
         TopicPermissionDefinition permission = new TopicPermissionDefinition(
                 user,
-                request.vhost(0),
+                request.vhost(),
                 ShortString.checked(
                         "exchange name", request.required("exchange").asString("")),
                 checked("write", request.required("write").asString(""), expanded),
                 checked("read", request.required("read").asString(""), expanded));
-        checkBoth(request.vhost(0), user);
+        checkBoth(request.vhost(), user);
         return resources.put(request, new DefinitionChange.PutTopicPermission(permission));
     }
 
@@ -189,13 +189,14 @@ public final class PermissionResource {
         topicsOf(request);
         return resources.put(
                 request,
-                new DefinitionChange.DeleteTopicPermission(UserResource.name(request.part(1)), request.vhost(0), null));
+                new DefinitionChange.DeleteTopicPermission(
+                        UserResource.name(request.part("user")), request.vhost(), null));
     }
 
     private Answer deleteTopic(ControlRequest request) {
         return resources.put(
                 request,
                 new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.part(1)), request.vhost(0), request.part(2)));
+                        UserResource.name(request.part("user")), request.vhost(), request.part("exchange")));
     }
 }

@@ -52,23 +52,26 @@ public final class PolicyResource {
                 })
                 .add(
                         "GET",
-                        path + "/{}",
+                        path + "/{vhost}",
                         request ->
                                 Answer.of(all
                                         .apply(
                                                 resources
-                                                        .imageWith(request.vhost(0))
+                                                        .imageWith(request.vhost())
                                                         .definitions(),
-                                                request.vhost(0))
+                                                request.vhost())
                                         .values()
                                         .stream()
                                         .map(PolicyResource::view)
                                         .toList()))
-                .add("GET", path + "/{}/{}", request -> one(request, all))
-                .add("PUT", path + "/{}/{}", request -> put(request, isOperator))
-                .add("DELETE", path + "/{}/{}", request -> resources.put(request, deleting(request, isOperator)))
+                .add("GET", path + "/{vhost}/{policy}", request -> one(request, all))
+                .add("PUT", path + "/{vhost}/{policy}", request -> put(request, isOperator))
+                .add(
+                        "DELETE",
+                        path + "/{vhost}/{policy}",
+                        request -> resources.put(request, deleting(request, isOperator)))
                 .add("POST", path + "/preview", request -> preview(request, isOperator))
-                .add("GET", path + "/{}/{}/deletion", request -> previewDeletion(request, isOperator));
+                .add("GET", path + "/{vhost}/{policy}/deletion", request -> previewDeletion(request, isOperator));
     }
 
     public static PolicyView view(PolicyDefinition policy) {
@@ -84,8 +87,8 @@ public final class PolicyResource {
     private Answer one(
             ControlRequest request,
             BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> all) {
-        PolicyDefinition policy = all.apply(resources.cluster().image().definitions(), request.vhost(0))
-                .get(request.part(1));
+        PolicyDefinition policy = all.apply(resources.cluster().image().definitions(), request.vhost())
+                .get(request.part("policy"));
         if (policy == null) {
             throw ControlRefusal.notFound();
         }
@@ -93,11 +96,11 @@ public final class PolicyResource {
     }
 
     private Answer put(ControlRequest request, boolean isOperator) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         if (resources.cluster().image().definitions().vhost(vhost) == null) {
             throw ControlRefusal.noVhost();
         }
-        PolicyDefinition policy = definition(vhost, request.part(1), request.json(), isOperator);
+        PolicyDefinition policy = definition(vhost, request.part("policy"), request.json(), isOperator);
         return resources.put(request, saving(policy, isOperator));
     }
 
@@ -107,8 +110,8 @@ public final class PolicyResource {
 
     private static DefinitionChange deleting(ControlRequest request, boolean isOperator) {
         return isOperator
-                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(0), request.part(1))
-                : new DefinitionChange.DeletePolicy(request.vhost(0), request.part(1));
+                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(), request.part("policy"))
+                : new DefinitionChange.DeletePolicy(request.vhost(), request.part("policy"));
     }
 
     /** A valid policy from a request or a definitions file. An invalid one is refused. */
@@ -191,10 +194,10 @@ public final class PolicyResource {
     }
 
     private Answer previewDeletion(ControlRequest request, boolean isOperator) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         ClusterImage before = resources.imageWith(vhost);
         PolicyDefinition policy =
-                ofKind(before.definitions(), vhost, isOperator).get(request.part(1));
+                ofKind(before.definitions(), vhost, isOperator).get(request.part("policy"));
         if (policy == null) {
             throw ControlRefusal.notFound();
         }

@@ -43,11 +43,14 @@ public final class QueueListResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "queue-list/groups", request -> groups())
-                .add("GET", "queue-list/values/{}", request -> Answer.of(values(resources.cluster(), measure(request))))
+                .add(
+                        "GET",
+                        "queue-list/values/{measure}",
+                        request -> Answer.of(values(resources.cluster(), measure(request))))
                 .add("POST", "queue-list/rows", this::rows)
                 .add(
                         "POST",
-                        "node/queue-list/values/{}",
+                        "node/queue-list/values/{measure}",
                         request -> Answer.of(Await.result(ownValues(resources.cluster(), measure(request)))))
                 .add(
                         "POST",
@@ -109,7 +112,7 @@ public final class QueueListResource {
 
     private static QueueMeasure measure(ControlRequest request) {
         return Arrays.stream(QueueMeasure.values())
-                .filter(each -> each.word().equals(request.part(0)))
+                .filter(each -> each.word().equals(request.part("measure")))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound);
     }

@@ -51,23 +51,23 @@ public final class QueueResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "queues", this::all)
-                .add("GET", "queues/{}", this::ofVhost)
-                .add("GET", "queues/{}/{}", this::one)
-                .add("PUT", "queues/{}/{}", this::declare)
-                .add("DELETE", "queues/{}/{}", this::delete)
-                .add("DELETE", "queues/{}/{}/contents", this::purge)
-                .add("POST", "queues/{}/{}/actions", this::act)
-                .add("GET", "queues/{}/{}/trace", this::trace)
+                .add("GET", "queues/{vhost}", this::ofVhost)
+                .add("GET", "queues/{vhost}/{queue}", this::one)
+                .add("PUT", "queues/{vhost}/{queue}", this::declare)
+                .add("DELETE", "queues/{vhost}/{queue}", this::delete)
+                .add("DELETE", "queues/{vhost}/{queue}/contents", this::purge)
+                .add("POST", "queues/{vhost}/{queue}/actions", this::act)
+                .add("GET", "queues/{vhost}/{queue}/trace", this::trace)
                 .add("GET", "node/mirrors", this::mirrorsBehind)
-                .add("GET", "node/mirrors/{}/{}", this::localMirrors);
+                .add("GET", "node/mirrors/{vhost}/{queue}", this::localMirrors);
     }
 
     static QueueName name(ControlRequest request) {
         try {
-            return new QueueName(request.vhost(0), request.part(1));
+            return new QueueName(request.vhost(), request.part("queue"));
         } catch (IllegalArgumentException e) {
             throw ControlRefusal.badRequest("queue should be less than 255 bytes, actually was "
-                    + request.part(1).length() + "\n");
+                    + request.part("queue").length() + "\n");
         }
     }
 
@@ -84,7 +84,7 @@ public final class QueueResource {
     }
 
     private Answer ofVhost(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         ClusterImage image = resources.imageWith(vhost);
         return list(
                 request,

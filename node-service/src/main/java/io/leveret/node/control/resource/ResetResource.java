@@ -15,7 +15,7 @@ public final class ResetResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("DELETE", "reset", this::all).add("DELETE", "reset/{}", this::one);
+        routes.add("DELETE", "reset", this::all).add("DELETE", "reset/{node}", this::one);
     }
 
     private Answer all(ControlRequest request) {
@@ -28,7 +28,7 @@ public final class ResetResource {
 
     private Answer one(ControlRequest request) {
         Delegation nodes = new Delegation(resources.cluster());
-        return at(nodes.running(request.part(0)), nodes, request);
+        return at(nodes.running(request.part("node")), nodes, request);
     }
 
     private Answer at(NodeName node, Delegation nodes, ControlRequest request) {

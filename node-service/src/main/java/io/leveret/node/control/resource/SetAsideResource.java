@@ -47,8 +47,8 @@ public final class SetAsideResource {
 
     public void addTo(Routes routes) {
         routes.addForOperator("GET", "node/process/set-aside", request -> Answer.of(views(resources)))
-                .addForOperator("DELETE", "node/process/set-aside/{}", this::discard)
-                .addForOperator("POST", "node/set-aside/{}/restore", this::restore);
+                .addForOperator("DELETE", "node/process/set-aside/{id}", this::discard)
+                .addForOperator("POST", "node/set-aside/{id}/restore", this::restore);
     }
 
     static SetAsideView view(SetAsideQueue kept) {
@@ -85,7 +85,7 @@ public final class SetAsideResource {
 
     private SetAsideQueue find(ControlRequest request) {
         return onDisk(folder()::list).stream()
-                .filter(each -> each.id().equals(request.part(0)))
+                .filter(each -> each.id().equals(request.part("id")))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound);
     }

@@ -24,9 +24,9 @@ public final class ShovelResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "shovels", request -> Answer.of(shovels.all(vhost -> true)))
-                .add("GET", "shovels/{}", this::ofVhost)
+                .add("GET", "shovels/{vhost}", this::ofVhost)
                 .add("GET", "node/shovels", request -> Answer.of(shovels.here()))
-                .add("POST", "shovels/{}/{}/restart", this::restart);
+                .add("POST", "shovels/{vhost}/{shovel}/restart", this::restart);
     }
 
     private Bridges bridges() {
@@ -34,14 +34,14 @@ public final class ShovelResource {
     }
 
     private Answer ofVhost(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         resources.imageWith(vhost);
         return Answer.of(shovels.all(vhost::equals));
     }
 
     private Answer restart(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
-        String name = request.part(1);
+        VhostName vhost = request.vhost();
+        String name = request.part("shovel");
         String dynamic = Shovels.task(vhost, name);
         String task = bridges().owner(dynamic) == null ? StaticShovels.task(vhost, name) : dynamic;
         NodeName owner = bridges().owner(task);

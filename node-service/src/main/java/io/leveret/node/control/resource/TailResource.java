@@ -32,7 +32,7 @@ public final class TailResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "queues/{}/{}/tail", this::tail);
+        routes.add("GET", "queues/{vhost}/{queue}/tail", this::tail);
     }
 
     private Answer tail(ControlRequest request) {
@@ -42,7 +42,7 @@ public final class TailResource {
         QueuePlacement queue = nodes.queue(name);
         // This refuses an exclusive queue, whose messages only its connection may read.
         Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NOBODY));
-        String path = PercentEncoding.path("queues", request.part(0), request.part(1), "tail");
+        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "tail");
         return nodes.at(nodes.leader(queue), request, path, () -> here(request, queue));
     }
 

@@ -23,11 +23,11 @@ public final class TopologyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "topology/{}", this::topology);
+        routes.add("GET", "topology/{vhost}", this::topology);
     }
 
     private Answer topology(ControlRequest request) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         ClusterImage image = resources.imageWith(vhost);
         RoutingGraph graph = new RoutingGraph(image.definitions(), vhost, ClusterView.policies(image, vhost));
         Optional<List<Destination>> asked = asked(request.query(), graph);

@@ -44,14 +44,14 @@ public final class UserResource {
                 .add("GET", "users", this::all)
                 .add("GET", "users/without-permissions", this::withoutPermissions)
                 .add("POST", "users/bulk-delete", this::bulkDelete)
-                .add("GET", "users/{}", this::one)
-                .add("GET", "users/{}/rights", this::rights)
-                .add("PUT", "users/{}", this::put)
-                .add("DELETE", "users/{}", this::delete)
+                .add("GET", "users/{user}", this::one)
+                .add("GET", "users/{user}/rights", this::rights)
+                .add("PUT", "users/{user}", this::put)
+                .add("DELETE", "users/{user}", this::delete)
                 .add("GET", "user-limits", this::allLimits)
-                .add("GET", "user-limits/{}", this::limitsOfUser)
-                .add("PUT", "user-limits/{}/{}", this::putLimit)
-                .add("DELETE", "user-limits/{}/{}", this::deleteLimit);
+                .add("GET", "user-limits/{user}", this::limitsOfUser)
+                .add("PUT", "user-limits/{user}/{limit}", this::putLimit)
+                .add("DELETE", "user-limits/{user}/{limit}", this::deleteLimit);
     }
 
     static UserName name(String part) {
@@ -79,7 +79,7 @@ public final class UserResource {
     }
 
     private Answer rights(ControlRequest request) {
-        return rights(name(request.part(0)), resources.cluster().image().definitions());
+        return rights(name(request.part("user")), resources.cluster().image().definitions());
     }
 
     private static Answer rights(UserName name, DefinitionsImage image) {
@@ -139,7 +139,7 @@ public final class UserResource {
 
     private Answer one(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        UserDefinition user = image.user(name(request.part(0)));
+        UserDefinition user = image.user(name(request.part("user")));
         if (user == null) {
             throw ControlRefusal.notFound();
         }
@@ -153,7 +153,7 @@ public final class UserResource {
         }
         String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
         UserDefinition user = definition(
-                name(request.part(0)), body, algorithm, resources.scope().randomness());
+                name(request.part("user")), body, algorithm, resources.scope().randomness());
         return resources.put(request, new DefinitionChange.PutUser(user));
     }
 
@@ -193,7 +193,7 @@ public final class UserResource {
     }
 
     private Answer delete(ControlRequest request) {
-        return resources.put(request, new DefinitionChange.DeleteUser(name(request.part(0))));
+        return resources.put(request, new DefinitionChange.DeleteUser(name(request.part("user"))));
     }
 
     private Answer bulkDelete(ControlRequest request) {
@@ -223,7 +223,7 @@ public final class UserResource {
 
     private Answer limitsOfUser(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        UserName user = name(request.part(0));
+        UserName user = name(request.part("user"));
         if (image.user(user) == null) {
             throw ControlRefusal.notFound();
         }
@@ -233,23 +233,24 @@ public final class UserResource {
 
     private Answer putLimit(ControlRequest request) {
         JsonNode value = request.required("value");
-        UserName user = name(request.part(0));
-        if (!Limits.OF_USERS.contains(request.part(1))) {
+        UserName user = name(request.part("user"));
+        if (!Limits.OF_USERS.contains(request.part("limit"))) {
             throw ControlRefusal.badRequest(
-                    "Unrecognised terms [{<<\"" + request.part(1) + "\">>," + value + "}] in user-limits");
+                    "Unrecognised terms [{<<\"" + request.part("limit") + "\">>," + value + "}] in user-limits");
         }
         if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw ControlRefusal.badRequest(request.part(1) + " should be a number, actually was " + value);
+            throw ControlRefusal.badRequest(request.part("limit") + " should be a number, actually was " + value);
         }
         if (resources.cluster().image().definitions().user(user) == null) {
             throw ControlRefusal.badRequest(List.of("no_such_user", user.value()));
         }
-        resources.change(request, new DefinitionChange.SetUserLimit(user, request.part(1), value.longValue()));
+        resources.change(request, new DefinitionChange.SetUserLimit(user, request.part("limit"), value.longValue()));
         return Answer.done();
     }
 
     private Answer deleteLimit(ControlRequest request) {
-        resources.change(request, new DefinitionChange.SetUserLimit(name(request.part(0)), request.part(1), null));
+        resources.change(
+                request, new DefinitionChange.SetUserLimit(name(request.part("user")), request.part("limit"), null));
         return Answer.done();
     }
 }

@@ -48,13 +48,13 @@ public final class VhostResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "vhosts", this::all)
-                .add("GET", "vhosts/{}", this::one)
-                .add("PUT", "vhosts/{}", this::put)
-                .add("DELETE", "vhosts/{}", this::delete)
+                .add("GET", "vhosts/{vhost}", this::one)
+                .add("PUT", "vhosts/{vhost}", this::put)
+                .add("DELETE", "vhosts/{vhost}", this::delete)
                 .add("GET", "vhost-limits", this::allLimits)
-                .add("GET", "vhost-limits/{}", this::limitsOfVhost)
-                .add("PUT", "vhost-limits/{}/{}", this::putLimit)
-                .add("DELETE", "vhost-limits/{}/{}", this::deleteLimit);
+                .add("GET", "vhost-limits/{vhost}", this::limitsOfVhost)
+                .add("PUT", "vhost-limits/{vhost}/{limit}", this::putLimit)
+                .add("DELETE", "vhost-limits/{vhost}/{limit}", this::deleteLimit);
     }
 
     private List<NodeReport> reports(ControlRequest request, ClusterView cluster, Selection selection) {
@@ -78,7 +78,7 @@ public final class VhostResource {
     private Answer one(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        VhostDefinition vhost = image.definitions().vhost(request.vhost(0));
+        VhostDefinition vhost = image.definitions().vhost(request.vhost());
         if (vhost == null) {
             throw ControlRefusal.notFound();
         }
@@ -140,7 +140,7 @@ public final class VhostResource {
     }
 
     private Answer put(ControlRequest request) {
-        VhostName name = vhostToMake(request.part(0));
+        VhostName name = vhostToMake(request.part("vhost"));
         JsonNode body = request.json();
         queueType(body.path(QUEUE_TYPE).asString(""));
         VhostDefinition current = resources.cluster().image().definitions().vhost(name);
@@ -201,7 +201,7 @@ public final class VhostResource {
     }
 
     private Answer delete(ControlRequest request) {
-        return resources.put(request, new DefinitionChange.DeleteVhost(request.vhost(0)));
+        return resources.put(request, new DefinitionChange.DeleteVhost(request.vhost()));
     }
 
     /** The limits of a vhost, by name. */
@@ -225,15 +225,15 @@ public final class VhostResource {
     }
 
     private Answer limitsOfVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost(0)).definitions();
+        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
         List<VhostLimitsView> list = new ArrayList<>();
-        add(list, image, request.vhost(0));
+        add(list, image, request.vhost());
         return Answer.of(list);
     }
 
     private Answer putLimit(ControlRequest request) {
         JsonNode value = request.required("value");
-        String limit = request.part(1);
+        String limit = request.part("limit");
         if (!Limits.OF_VHOSTS.contains(limit)) {
             throw ControlRefusal.badRequest(
                     "Validation failed\n\nUnrecognised terms [{<<\"" + limit + "\">>," + value + "}] in limits\n");
@@ -243,14 +243,14 @@ public final class VhostResource {
             throw ControlRefusal.badRequest(
                     "Validation failed\n\n" + limit + " should be a number, actually was " + shown + "\n");
         }
-        Map<String, Object> limits = limitsToChange(request.vhost(0));
+        Map<String, Object> limits = limitsToChange(request.vhost());
         limits.put(limit, value.longValue());
         return store(request, limits);
     }
 
     private Answer deleteLimit(ControlRequest request) {
-        Map<String, Object> limits = limitsToChange(request.vhost(0));
-        return limits.remove(request.part(1)) == null ? Answer.done() : store(request, limits);
+        Map<String, Object> limits = limitsToChange(request.vhost());
+        return limits.remove(request.part("limit")) == null ? Answer.done() : store(request, limits);
     }
 
     private Map<String, Object> limitsToChange(VhostName vhost) {
@@ -264,7 +264,7 @@ public final class VhostResource {
     }
 
     private Answer store(ControlRequest request, Map<String, Object> limits) {
-        VhostName vhost = request.vhost(0);
+        VhostName vhost = request.vhost();
         resources.change(
                 request,
                 limits.isEmpty()
