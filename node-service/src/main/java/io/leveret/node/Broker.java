@@ -2,30 +2,12 @@ package io.leveret.node;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.node.amqp.server.AmqpServer;
-import io.leveret.node.amqp.server.BrokerServices;
 import io.leveret.node.amqp.server.ConnectionRegistry;
-import io.leveret.node.bridge.Bridges;
-import io.leveret.node.bridge.federation.Federation;
-import io.leveret.node.bridge.migration.Migration;
-import io.leveret.node.bridge.migration.Migrations;
-import io.leveret.node.bridge.shovel.Shovels;
-import io.leveret.node.bridge.shovel.StaticShovels;
-import io.leveret.node.broker.auth.Authenticator;
-import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.event.DefinitionEvents;
-import io.leveret.node.broker.vhost.DeadLetterRouter;
-import io.leveret.node.broker.vhost.VhostServices;
-import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.features.FeatureKeeper;
-import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
-import io.leveret.node.cluster.origin.ClusterQueueDirectory;
-import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
@@ -36,14 +18,10 @@ import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
-import io.leveret.node.control.definitions.FollowedCluster;
 import io.leveret.node.control.definitions.StartDefinitions;
+import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.Greetings;
-import io.leveret.node.coordination.ClusterAlarms;
-import io.leveret.node.coordination.ClusterPlanner;
-import io.leveret.node.coordination.ClusterUsage;
-import io.leveret.node.coordination.Evictions;
 import io.leveret.node.coordination.MetadataBarrier;
 import io.leveret.node.coordination.SeenProcesses;
 import io.leveret.node.journal.FileJournal;
@@ -60,13 +38,10 @@ import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
-import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.Randomness;
-import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
-import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.setaside.SetAside;
@@ -83,13 +58,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a broker. They are built and started in this order, and stopped in the reverse order:
+ * One run of a broker, from its start to its stop. Its parts are built and started in this order, and stopped in the reverse order:
  *
  * <pre>
  * lock, identity, journal, replicas recovered -> link -> metadata (waits for a majority) -> NodeUp applied -> AMQP
@@ -100,8 +74,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
-    private static final int HASHING_WAITING_MAX = 1_000;
-    private static final int HASHING_THREADS = 2;
+
     /**
      * A handshake takes about a millisecond of CPU, so few threads are enough. When many clients connect at once they
      * wait, and give up after some seconds.
@@ -111,8 +84,6 @@ final class Broker {
     private static final int TLS_WAITING_MAX = 5_000;
     /** Changes of definitions whose events are not published yet. Each holds an image, which shares most with the next. */
     private static final int EVENTS_WAITING_MAX = 10_000;
-    /** The alarm must come while the journal has space to release its log, which takes some log files. */
-    private static final long DISK_LOW_BYTES = 1L << 30;
 
     private static final Duration MOVE_WITHIN = Duration.ofSeconds(15);
     private static final Duration MARKS_WITHIN = Duration.ofSeconds(5);
@@ -141,19 +112,10 @@ final class Broker {
     private final RatisMetadataStore store;
     private final NettyPeerTransport transport;
     private final LocalReplicas replicas;
-    private final ClusterQueueDirectory queues;
-    private final VirtualHosts vhosts;
-    private final Authenticator authenticator;
-    private final Permissions permissions;
-    private final AmqpServer amqp;
-    private final ResourceWatch disk;
     private final DiskDeadline diskDeadline;
     private final HangingDisk hangingDisk;
-    private final MemoryWatch memory;
-    private final ClusterAlarms alarms;
-    private final Bridges bridges;
+    private final BrokerParts parts;
     private final ControlScope control;
-    private final ClusterPlanner planner = new ClusterPlanner();
     private final NodeIdentity identity;
     private final EventLoops loops;
     private final ForceBootWatch forceBoots;
@@ -200,35 +162,26 @@ final class Broker {
             forceBoots = recoverReplicas();
             progress = open(
                     new ProgressExchange(store, journal::durablePosition, data.path(), transport, loops.next(), clock));
-            long deadline = config.publishDeadline().toNanos();
-            queues = new ClusterQueueDirectory(
-                    new ClusterQueueDirectory.Dependencies(store, replicas, transport, loops.next(), clock, deadline));
-            ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), randomness);
-            vhosts = new VirtualHosts(new VhostServices(store, queues, loops.next(), randomness));
-            authenticator = new Authenticator(
-                    store,
-                    open(new WorkerPool("hashing", HASHING_THREADS, HASHING_WAITING_MAX)),
-                    config.loopbackUsers(),
-                    clock::nanoTime);
-            permissions = new Permissions(store);
-            replicas.deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
-            ClusterUsage usage = new ClusterUsage(this::others);
-            amqp = open(new AmqpServer(
+            parts = new BrokerParts(
+                    new BrokerParts.Base(
+                            config,
+                            version,
+                            data.path(),
+                            store,
+                            store::voters,
+                            journal,
+                            diskDeadline,
+                            transport,
+                            replicas,
+                            loops,
+                            clock,
+                            randomness),
                     settings.amqp(identity, handshakes),
-                    new BrokerServices(vhosts, authenticator, permissions, replies, usage, journal::isCongested),
-                    loops,
-                    clock,
-                    faults));
-            usage.listenTo(transport, loops.next(), amqp.connections());
-            store.addListener(new Evictions(amqp.connections(), store));
-            disk = open(ResourceWatch.ofFolder(data.path(), DISK_LOW_BYTES));
-            memory = open(new MemoryWatch());
-            alarms = new ClusterAlarms(config.nodeName(), loops.next(), amqp.connections(), replicas);
-            hangingDisk = new HangingDisk(store, alarms);
-            BrokerEvents events = publishEvents(changes);
-            bridges = open(newBridges());
-            control = BrokerControl.scope(config, version, parts(events));
-            bridges.followDefinitions(new FollowedCluster(control));
+                    opened,
+                    faults);
+            hangingDisk = new HangingDisk(store, parts.alarms);
+            store.reportOwnChanges(new DefinitionEvents(parts.events, changes, ParameterResource::isHidden)::changed);
+            control = BrokerControl.connect(parts);
             isComplete = true;
         } finally {
             if (!isComplete) {
@@ -246,15 +199,6 @@ final class Broker {
         MetadataBarrier barrier =
                 new MetadataBarrier(this::othersUp, store::applied, store::reach, transport, loops.next());
         store.answerWhen(() -> barrier.appliedByAll().thenCompose(done -> data.isKept()));
-    }
-
-    private BrokerEvents publishEvents(WorkerPool changes) {
-        BrokerEvents events = new BrokerEvents(store, clock, vhosts::publishEvent);
-        Predicate<String> isHidden = name -> name.equals(Migration.PARAMETER) || FeatureFlags.owns(name);
-        store.reportOwnChanges(new DefinitionEvents(events, changes, isHidden)::changed);
-        amqp.connections().publishEvents(events);
-        alarms.publishEvents(events);
-        return events;
     }
 
     /** Reads the journal. What it has decides whether this node can return after a forced start. */
@@ -288,53 +232,11 @@ final class Broker {
         return metrics == null ? storedAtStart.plus(now) : now.plus(storedAtStart);
     }
 
-    private Bridges newBridges() {
-        SerialExecutor loop = loops.next();
-        return new Bridges(
-                new Bridges.Dependencies(
-                        store, vhosts, permissions, () -> amqp.connections().alarm() != null, loop, clock, randomness),
-                List.of(
-                        new Shovels(store, loop),
-                        new StaticShovels(config.shovels()),
-                        new Federation(),
-                        new Migrations()));
-    }
-
-    /** Sets what the control API shows. Called when all parts exist. */
-    private BrokerControl.Parts parts(BrokerEvents events) {
-        return new BrokerControl.Parts(
-                store,
-                store::voters,
-                replicas,
-                journal,
-                queues,
-                vhosts,
-                authenticator,
-                permissions,
-                amqp,
-                events,
-                planner,
-                bridges,
-                disk,
-                diskDeadline,
-                memory,
-                clock,
-                randomness,
-                loops.next());
-    }
-
-    /** The other nodes of the cluster that may have clients. */
-    private List<NodeName> others() {
-        return store.cluster().nodes().values().stream()
-                .filter(each -> !each.isWitness())
-                .map(ClusterNode::name)
-                .filter(name -> !name.equals(config.nodeName()))
-                .toList();
-    }
-
     /** The other nodes that the metadata has as up. A node that is down serves no clients. */
     private List<NodeName> othersUp() {
-        return others().stream().filter(store.cluster()::isLive).toList();
+        return BrokerParts.othersWithClients(store).stream()
+                .filter(store.cluster()::isLive)
+                .toList();
     }
 
     private <T extends AutoCloseable> T open(T part) {
@@ -353,23 +255,23 @@ final class Broker {
         if (!config.isWitness() && !store.cluster().isFormed()) {
             await(store.propose(config.firstStart().form(definitions, randomness)));
         }
-        metrics =
-                new BrokerMetrics(control.figures(), store, replicas, connections(), journal, authenticator.attempts());
+        metrics = new BrokerMetrics(
+                control.figures(), store, replicas, connections(), journal, parts.authenticator.attempts());
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
         await(features.announced());
-        config.limits().applyTo(memory, disk);
+        config.limits().applyTo(parts.memory, parts.disk);
         if (!config.isWitness()) {
             // An alarm blocks the publishers of all nodes, which would not help a witness.
-            disk.addListener(alarms::diskIsLow);
-            memory.addListener(alarms::memoryIsHigh);
+            parts.disk.addListener(parts.alarms::diskIsLow);
+            parts.memory.addListener(parts.alarms::memoryIsHigh);
         }
-        disk.start(faults);
-        memory.start(faults);
+        parts.disk.start(faults);
+        parts.memory.start(faults);
         diskDeadline.addListener(hangingDisk);
         diskDeadline.start(faults);
         open(data.startProbe(diskDeadline, faults));
-        await(new Maintenance(store, connections(), planner, loops.next()).start());
+        await(new Maintenance(store, connections(), parts.planner, loops.next()).start());
         if (config.isWitness()) {
             LOG.info(
                     "{} is a witness: it votes. Settings for clients, definitions and shovels have no effect here",
@@ -379,8 +281,8 @@ final class Broker {
         if (definitions != null) {
             definitions.load(control);
         }
-        amqp.start();
-        bridges.start();
+        parts.amqp.start();
+        parts.bridges.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
     }
@@ -391,7 +293,7 @@ final class Broker {
 
     private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
         setback.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
-        alarms.listenTo(transport);
+        parts.alarms.listenTo(transport);
         return new ClusterContact(settings, data, store, transport, progress, opened, faults)
                 .make(identity, setback, abandoned);
     }
@@ -408,12 +310,12 @@ final class Broker {
                 () -> replicas.sortOut(storedAtStart, isReturning, setAside), () -> await(replicas.start()), abandoned);
         PlacementController placement = open(new PlacementController(
                 store,
-                alarms.exceptSuspended(seen),
+                parts.alarms.exceptSuspended(seen),
                 loops.next(),
                 clock,
                 PlacementSettings.standard(config.netTickTime()),
                 replicas::requestMove));
-        planner.controller(placement);
+        parts.planner.controller(placement);
         placement.start();
     }
 
@@ -472,7 +374,7 @@ final class Broker {
     }
 
     ConnectionRegistry connections() {
-        return amqp.connections();
+        return parts.amqp.connections();
     }
 
     /** Stops as planned: it closes client connections, hands over leaders, and records that this node left. */

@@ -6,14 +6,7 @@ import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
 import io.leveret.node.amqp.server.AmqpServer;
-import io.leveret.node.bridge.Bridges;
-import io.leveret.node.broker.auth.Authenticator;
-import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.move.MessageMoves;
-import io.leveret.node.broker.vhost.QueueDirectory;
-import io.leveret.node.broker.vhost.VirtualHosts;
-import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
@@ -24,20 +17,17 @@ import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.cluster.replication.RestorePage;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.TlsSettings;
+import io.leveret.node.control.definitions.FollowedCluster;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues;
 import io.leveret.node.control.scope.ListenerCertificates;
-import io.leveret.node.journal.Journal;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.metrics.QueueFault;
 import io.leveret.node.prometheus.MetricsEndpoint;
-import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.MemoryWatch;
-import io.leveret.node.runtime.NodeClock;
-import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.tls.CertificateExpiry;
@@ -47,79 +37,68 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the control API to the parts of a broker. */
 final class BrokerControl {
     private BrokerControl() {}
 
-    /** The parts that the control API uses. */
-    record Parts(
-            MetadataStore store,
-            Supplier<Set<NodeName>> voters,
-            LocalReplicas replicas,
-            Journal journal,
-            QueueDirectory queues,
-            VirtualHosts vhosts,
-            Authenticator authenticator,
-            Permissions permissions,
-            AmqpServer amqp,
-            BrokerEvents events,
-            ControlScope.Planner planner,
-            Bridges bridges,
-            ResourceWatch disk,
-            DiskDeadline diskDeadline,
-            MemoryWatch memory,
-            NodeClock clock,
-            Randomness randomness,
-            SerialExecutor executor) {}
+    /** Gives the control API its view of the parts, and lets the bridges import definitions through it. */
+    static ControlScope connect(BrokerParts parts) {
+        ControlScope scope = scope(parts.base.config(), parts.base, parts);
+        parts.bridges.followDefinitions(new FollowedCluster(scope));
+        return scope;
+    }
 
-    static ControlScope scope(NodeConfig config, String version, Parts parts) {
+    private static ControlScope scope(NodeConfig config, BrokerParts.Base base, BrokerParts parts) {
         NodeFacts facts = new NodeFacts(
                 config.nodeName().value(),
-                version,
+                base.version(),
                 config.data(),
                 List.of(NodeLog.location()),
                 (int) config.netTickTime().toSeconds(),
-                parts.clock.nanoTime(),
+                base.clock().nanoTime(),
                 parts.memory::isHigh,
                 parts.memory::usedBytes,
                 parts.memory::limitBytes,
                 parts.disk::isLow,
-                parts.diskDeadline::isHanging,
+                base.diskDeadline()::isHanging,
                 parts.disk::freeBytes,
                 parts.disk::lowBytes,
-                parts.replicas.budget()::bytes,
-                parts.journal::statistics);
+                base.replicas().budget()::bytes,
+                base.journal()::statistics);
         QueueChurn churn = new QueueChurn(config.nodeName(), parts.vhosts::queueDeclares);
-        parts.store.addListener(churn);
+        base.store().addListener(churn);
         LocalFigures figures = new LocalFigures(
-                facts, parts.amqp.connections(), parts.queues, churn, parts.clock, () -> !parts.store.hasMajority());
+                facts,
+                parts.amqp.connections(),
+                parts.queues,
+                churn,
+                base.clock(),
+                () -> !base.store().hasMajority());
         return new ControlScope(
-                parts.store,
-                parts.voters,
+                base.store(),
+                base.voters(),
                 parts.vhosts,
                 parts.queues,
                 parts.authenticator,
                 parts.permissions,
                 figures,
-                new ReplicatedQueues(parts.replicas),
+                new ReplicatedQueues(base.replicas()),
                 new AlarmThresholds(parts.memory, parts.disk),
                 parts.amqp.connections()::closeConnection,
                 parts.planner,
-                new MessageMoves(config.nodeName(), parts.store, parts.clock, figures::blockedBy),
+                new MessageMoves(config.nodeName(), base.store(), base.clock(), figures::blockedBy),
                 parts.bridges,
                 config.shovels(),
                 new Ports(listeners(config), parts.amqp),
                 parts.events,
                 config.shown(),
                 () -> certificates(config),
-                version,
-                parts.randomness,
-                parts.executor);
+                base.version(),
+                base.randomness(),
+                base.loops().next());
     }
 
     private static List<ListenerCertificates> certificates(NodeConfig config) {

@@ -9,31 +9,14 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
-import io.leveret.model.control.LeaderMoves;
 import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
-import io.leveret.node.amqp.server.BrokerServices;
 import io.leveret.node.amqp.server.ConnectionRegistry;
-import io.leveret.node.bridge.Bridges;
-import io.leveret.node.bridge.federation.Federation;
-import io.leveret.node.bridge.shovel.Shovels;
-import io.leveret.node.bridge.shovel.StaticShovels;
-import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
-import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.UsageElsewhere;
-import io.leveret.node.broker.event.BrokerEvents;
-import io.leveret.node.broker.vhost.DeadLetterRouter;
-import io.leveret.node.broker.vhost.VhostServices;
-import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
-import io.leveret.node.cluster.origin.ClusterQueueDirectory;
-import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.cluster.raft.StoredMetadata;
@@ -42,21 +25,17 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
-import io.leveret.node.control.definitions.FollowedCluster;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.scope.NodeControl;
-import io.leveret.node.coordination.Evictions;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
-import io.leveret.node.runtime.MemoryWatch;
+import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.RecordedFaults;
-import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
-import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAside;
 import java.net.InetSocketAddress;
@@ -70,28 +49,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 
-/** A node with real queues behind a real HTTP server. Its metadata are in memory. */
+/** A node as {@link BrokerParts} wires it, behind a real HTTP server. Its metadata is in memory, which saves the start of Raft. */
 public final class ControlFixture implements AutoCloseable, NodeControl {
     public static final String SECRET = "a secret of enough letters";
 
     private final RecordedFaults faults = new RecordedFaults();
-    private final EventLoops loops;
-    private final FileJournal journal;
-    private final NettyPeerTransport transport;
+    private final Opened opened = new Opened();
     private final SharedMetadata.Node store;
     private final LocalReplicas replicas;
     private final SetAside setAside;
     private final AmqpServer amqp;
-    private final ControlServer server;
+
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Bridges bridges;
+
     private final ControlScope scope;
     public final DiskDeadline diskDeadline = new DiskDeadline(Duration.ofMillis(100), new SystemClock());
     public final int port;
@@ -111,14 +84,17 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         NodeName name = config.nodeName();
         SystemClock clock = new SystemClock();
         SecureRandomness randomness = new SecureRandomness();
-        loops = new EventLoops(2, faults);
-        journal = FileJournal.open(folder.resolve("journal"), JournalSettings.small(), clock, faults);
+        EventLoops loops = new EventLoops(2, faults);
+        FileJournal journal =
+                opened.add(FileJournal.open(folder.resolve("journal"), JournalSettings.small(), clock, faults));
+        opened.add(loops);
         SharedMetadata metadata = new SharedMetadata();
         store = metadata.node(name, 1, UUID.randomUUID());
-        transport = new NettyPeerTransport(
+        opened.add(store::close);
+        NettyPeerTransport transport = opened.add(new NettyPeerTransport(
                 new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), SECRET.getBytes(UTF_8), 10_000),
                 loops,
-                randomness);
+                randomness));
         ReplicationSettings usual = ReplicationSettings.standard();
         ReplicationSettings settings = new ReplicationSettings(
                 usual.mirrorDeadlineNanos(),
@@ -128,27 +104,25 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         replicas = new LocalReplicas(
                 new LocalReplicas.Dependencies(store, journal, transport, loops.all(), clock, settings, false));
         replicas.recover();
-        ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
-                store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
-        VirtualHosts vhosts = new VirtualHosts(new VhostServices(store, queues, loops.next(), randomness));
-        replicas.deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
-        Authenticator authenticator = new Authenticator(store, Runnable::run, Set.of("guest"), clock::nanoTime);
-        Permissions permissions = new Permissions(store);
-        amqp = new AmqpServer(
+        BrokerParts parts = new BrokerParts(
+                new BrokerParts.Base(
+                        config,
+                        "1.2.3",
+                        folder,
+                        store,
+                        () -> store.cluster().nodes().keySet(),
+                        journal,
+                        diskDeadline,
+                        transport,
+                        replicas,
+                        loops,
+                        clock,
+                        randomness),
                 AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", name + "/1"),
-                new BrokerServices(
-                        vhosts,
-                        authenticator,
-                        permissions,
-                        ClusterReplies.register(queues, transport, loops.next(), randomness),
-                        UsageElsewhere.NOWHERE,
-                        () -> false),
-                loops,
-                clock,
+                opened,
                 faults);
-        store.addListener(new Evictions(amqp.connections(), store));
-        BrokerEvents events = new BrokerEvents(store, clock, vhosts::publishEvent);
-        amqp.connections().publishEvents(events);
+        amqp = parts.amqp;
+        scope = BrokerControl.connect(parts);
         metadata.apply(FirstDefinitions.form(
                 "test",
                 new byte[16],
@@ -158,61 +132,13 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         replicas.sortOut(StoredMetadata.NONE, false, setAside);
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
         amqpPort = amqp.start();
-        SerialExecutor loop = loops.next();
-        bridges = new Bridges(
-                new Bridges.Dependencies(store, vhosts, permissions, () -> false, loop, clock, randomness),
-                List.of(new Shovels(store, loop), new StaticShovels(config.shovels()), new Federation()));
-        scope = BrokerControl.scope(
-                config,
-                "1.2.3",
-                new BrokerControl.Parts(
-                        store,
-                        store.cluster().nodes()::keySet,
-                        replicas,
-                        journal,
-                        queues,
-                        vhosts,
-                        authenticator,
-                        permissions,
-                        amqp,
-                        events,
-                        new StayingPlanner(),
-                        bridges,
-                        ResourceWatch.ofFolder(folder, 0),
-                        diskDeadline,
-                        new MemoryWatch(),
-                        clock,
-                        randomness,
-                        loops.next()));
-        bridges.followDefinitions(new FollowedCluster(scope));
-        bridges.start();
-        diskDeadline.start(faults);
-        server = new ControlServer(
-                new InetSocketAddress("127.0.0.1", 0),
-                ControlApi.servlet(this, SECRET, clock, randomness),
-                () -> !isStopped);
-        port = server.port();
-    }
-
-    /** Moves no queue. */
-    private static final class StayingPlanner implements ControlScope.Planner {
-        @Override
-        public void rebalance(ToLongFunction<QueueName> weights) {}
-
-        @Override
-        public List<LeaderMoves> rebalancePlan(ClusterImage image) {
-            return List.of();
-        }
-
-        @Override
-        public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to) {
-            return CompletableFuture.completedFuture(false);
-        }
-
-        @Override
-        public List<NodeName> target(ClusterImage image, QueuePlacement queue) {
-            return queue.nodes();
-        }
+        parts.bridges.start();
+        opened.add(diskDeadline).start(faults);
+        port = opened.add(new ControlServer(
+                        new InetSocketAddress("127.0.0.1", 0),
+                        ControlApi.servlet(this, SECRET, clock, randomness),
+                        () -> !isStopped))
+                .port();
     }
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */
@@ -325,13 +251,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     @Override
     public void close() throws Exception {
-        diskDeadline.close();
-        server.close();
-        amqp.close();
-        transport.close();
-        store.close();
-        loops.close();
-        journal.close();
+        opened.close();
         faults.assertNone();
     }
 }

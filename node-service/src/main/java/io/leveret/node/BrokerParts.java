@@ -1,0 +1,151 @@
+package io.leveret.node;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.amqp.server.AmqpServer;
+import io.leveret.node.amqp.server.AmqpServerConfig;
+import io.leveret.node.amqp.server.BrokerServices;
+import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.federation.Federation;
+import io.leveret.node.bridge.migration.Migrations;
+import io.leveret.node.bridge.shovel.Shovels;
+import io.leveret.node.bridge.shovel.StaticShovels;
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.broker.vhost.DeadLetterRouter;
+import io.leveret.node.broker.vhost.VhostServices;
+import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.origin.ClusterQueueDirectory;
+import io.leveret.node.cluster.origin.ClusterReplies;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.coordination.ClusterAlarms;
+import io.leveret.node.coordination.ClusterPlanner;
+import io.leveret.node.coordination.ClusterUsage;
+import io.leveret.node.coordination.Evictions;
+import io.leveret.node.journal.Journal;
+import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.MemoryWatch;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Opened;
+import io.leveret.node.runtime.Randomness;
+import io.leveret.node.runtime.ResourceWatch;
+import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.runtime.WorkerPool;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Wires the parts that serve clients and the control API. It starts none of them: {@link Broker} does, in its order.
+ */
+final class BrokerParts {
+    private static final int HASHING_WAITING_MAX = 1_000;
+    private static final int HASHING_THREADS = 2;
+    /** The alarm must come while the journal has space to release its log, which takes some log files. */
+    private static final long DISK_LOW_BYTES = 1L << 30;
+
+    /** What the parts are built on: the storage and the links of a node, already open. */
+    record Base(
+            NodeConfig config,
+            String version,
+            Path data,
+            MetadataStore store,
+            Supplier<Set<NodeName>> voters,
+            Journal journal,
+            DiskDeadline diskDeadline,
+            PeerTransport transport,
+            LocalReplicas replicas,
+            EventLoops loops,
+            NodeClock clock,
+            Randomness randomness) {}
+
+    final Base base;
+    final ClusterQueueDirectory queues;
+    final VirtualHosts vhosts;
+    final Authenticator authenticator;
+    final Permissions permissions;
+    final AmqpServer amqp;
+    final ResourceWatch disk;
+    final MemoryWatch memory;
+    final ClusterAlarms alarms;
+    final BrokerEvents events;
+    final Bridges bridges;
+    final ClusterPlanner planner = new ClusterPlanner();
+
+    /** @param opened takes the parts that must be closed */
+    BrokerParts(Base base, AmqpServerConfig listeners, Opened opened, FaultHandler faults) throws IOException {
+        this.base = base;
+        NodeConfig config = base.config();
+        MetadataStore store = base.store();
+        PeerTransport transport = base.transport();
+        EventLoops loops = base.loops();
+        NodeClock clock = base.clock();
+        queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
+                store,
+                base.replicas(),
+                transport,
+                loops.next(),
+                clock,
+                config.publishDeadline().toNanos()));
+        ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), base.randomness());
+        vhosts = new VirtualHosts(new VhostServices(store, queues, loops.next(), base.randomness()));
+        authenticator = new Authenticator(
+                store,
+                opened.add(new WorkerPool("hashing", HASHING_THREADS, HASHING_WAITING_MAX)),
+                config.loopbackUsers(),
+                clock::nanoTime);
+        permissions = new Permissions(store);
+        base.replicas().deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
+        ClusterUsage usage = new ClusterUsage(() -> othersWithClients(store));
+        amqp = opened.add(new AmqpServer(
+                listeners,
+                new BrokerServices(vhosts, authenticator, permissions, replies, usage, base.journal()::isCongested),
+                loops,
+                clock,
+                faults));
+        usage.listenTo(transport, loops.next(), amqp.connections());
+        store.addListener(new Evictions(amqp.connections(), store));
+        disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
+        memory = opened.add(new MemoryWatch());
+        alarms = new ClusterAlarms(config.nodeName(), loops.next(), amqp.connections(), base.replicas());
+        events = new BrokerEvents(store, clock, vhosts::publishEvent);
+        amqp.connections().publishEvents(events);
+        alarms.publishEvents(events);
+        bridges = opened.add(newBridges());
+    }
+
+    private Bridges newBridges() {
+        SerialExecutor loop = base.loops().next();
+        return new Bridges(
+                new Bridges.Dependencies(
+                        base.store(),
+                        vhosts,
+                        permissions,
+                        () -> amqp.connections().alarm() != null,
+                        loop,
+                        base.clock(),
+                        base.randomness()),
+                List.of(
+                        new Shovels(base.store(), loop),
+                        new StaticShovels(base.config().shovels()),
+                        new Federation(),
+                        new Migrations()));
+    }
+
+    /** The other nodes of the cluster that may have clients. */
+    static List<NodeName> othersWithClients(MetadataStore store) {
+        return store.cluster().nodes().values().stream()
+                .filter(each -> !each.isWitness())
+                .map(ClusterNode::name)
+                .filter(name -> !name.equals(store.localNode()))
+                .toList();
+    }
+}
