@@ -11,6 +11,10 @@
     <property name="format" value="(?i)(\bmaster\b(?!-locator)|slave)(?!_)"/>
     <property name="message" value="use the words leader and mirror"/>
   </module>
+  <module name="RegexpMultiline">
+    <property name="format" value="new CompletableFuture&lt;\w*&gt;\(\)\s*\.completeOnTimeout"/>
+    <property name="message" value="this is a sleep in disguise: call Pause, or wait for the event"/>
+  </module>
   <module name="TreeWalker">
     <module name="SuppressWarningsHolder"/>
     <module name="MethodLength"><property name="max" value="60"/><property name="countEmpty" value="false"/></module>

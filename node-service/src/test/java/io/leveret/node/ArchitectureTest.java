@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.lifecycle.DataFolder;
+import io.leveret.node.runtime.Pause;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -98,7 +100,8 @@ class ArchitectureTest {
                 .orShould()
                 .callMethod(System.class, "nanoTime")
                 .orShould()
-                .callMethod(Thread.class, "sleep", long.class)
+                .callMethodWhere(target(nameMatching("sleep|park(Nanos|Until)?|delayedExecutor"))
+                        .and(target(owner(nameMatching("java\\..*")))))
                 .orShould()
                 .callConstructor(Random.class)
                 .orShould()
@@ -113,6 +116,18 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(Thread.class)
+                .check(classes);
+    }
+
+    /** The other packages run on event loops, or take time as an argument. */
+    @Test
+    void onlyTheLifecycleAndControlRequestsSleep() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(ROOT + "runtime", ROOT + "lifecycle", ROOT + "control..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(Pause.class)
                 .check(classes);
     }
 

@@ -13,7 +13,9 @@ import io.leveret.node.cluster.raft.Renaming;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.scope.Greetings;
+import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Pause;
 import io.leveret.node.runtime.Randomness;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +31,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -428,8 +429,11 @@ public final class ClusterEntry {
         if (isStopAsked.getAsBoolean()) {
             throw new IllegalStateException("the broker was stopped while it looked for its cluster");
         }
-        new CompletableFuture<>()
-                .completeOnTimeout(true, ROUND_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+        try {
+            Pause.millis(ROUND_MILLIS);
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw new IllegalStateException("interrupted while the node looked for its cluster", e);
+        }
     }
 }

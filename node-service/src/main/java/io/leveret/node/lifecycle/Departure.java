@@ -9,6 +9,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.control.scope.Greetings;
+import io.leveret.node.runtime.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -200,7 +201,10 @@ public final class Departure {
     }
 
     private void pause() throws InterruptedException, ExecutionException {
-        await(new CompletableFuture<>().completeOnTimeout(true, LOOK_MILLIS, TimeUnit.MILLISECONDS));
+        Pause.millis(LOOK_MILLIS);
+        if (ended.isDone()) {
+            ended.get();
+        }
     }
 
     private void await(CompletionStage<?> stage) throws InterruptedException, ExecutionException {

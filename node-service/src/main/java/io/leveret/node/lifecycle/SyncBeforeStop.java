@@ -10,8 +10,8 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Pause;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,9 +53,7 @@ public final class SyncBeforeStop {
                     LOG.info("the stop waits until a mirror of {} is in sync", queue);
                     logged = queue;
                 }
-                new CompletableFuture<>()
-                        .completeOnTimeout(true, LOOK_MILLIS, TimeUnit.MILLISECONDS)
-                        .get();
+                Pause.millis(LOOK_MILLIS);
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("this node stops without knowing whether its mirrors are in sync: {}", e.toString());

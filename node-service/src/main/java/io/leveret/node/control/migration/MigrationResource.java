@@ -31,6 +31,7 @@ import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -254,7 +255,7 @@ public final class MigrationResource {
                     return "a test message has come through in "
                             + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin) + " ms";
                 }
-                TimeUnit.MILLISECONDS.sleep(TEST_PAUSE_MILLIS);
+                Pause.millis(TEST_PAUSE_MILLIS);
             }
             return "no test message has come through yet: see 'leveretctl migrate status'";
         } catch (InterruptedException e) {

@@ -19,13 +19,14 @@ import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueReport;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.Pause;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,12 @@ public final class MaintenanceResource {
     /** How many messages enter and leave each queue in the next moments. */
     private Map<QueueName, Long> loads() {
         Map<QueueName, Long> before = traffic();
-        Await.result(new CompletableFuture<>().completeOnTimeout(true, MEASURE_SECONDS, TimeUnit.SECONDS));
+        try {
+            Pause.millis(TimeUnit.SECONDS.toMillis(MEASURE_SECONDS));
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw ControlRefusal.unavailable("this node is stopping");
+        }
         Map<QueueName, Long> loads = traffic();
         loads.replaceAll((queue, total) -> Math.max(0, total - before.getOrDefault(queue, total)));
         return loads;
