@@ -158,7 +158,7 @@ final class Broker {
             transport = open(new NettyPeerTransport(settings.peers(identity, handshakes), loops, randomness));
             answerWhenKnownEverywhere();
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
-                    store, journal, transport, loops.all(), clock, settings.replication(), config.isWitness()));
+                    store, journal, transport, loops.all(), clock, settings.replication(), config.role()));
             forceBoots = recoverReplicas();
             progress = open(
                     new ProgressExchange(store, journal::durablePosition, data.path(), transport, loops.next(), clock));

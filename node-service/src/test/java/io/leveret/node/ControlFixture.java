@@ -16,6 +16,7 @@ import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
@@ -101,8 +102,8 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 usual.bodyBytesMax(),
                 TimeUnit.MILLISECONDS.toNanos(20),
                 TimeUnit.HOURS.toNanos(1));
-        replicas = new LocalReplicas(
-                new LocalReplicas.Dependencies(store, journal, transport, loops.all(), clock, settings, false));
+        replicas = new LocalReplicas(new LocalReplicas.Dependencies(
+                store, journal, transport, loops.all(), clock, settings, NodeRole.BROKER));
         replicas.recover();
         BrokerParts parts = new BrokerParts(
                 new BrokerParts.Base(

@@ -3,6 +3,7 @@ package io.leveret.node.config;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.runtime.ShownSettings;
 import io.leveret.node.standby.StandbySettings;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * The settings of a node from environment variables. The names are the same in {@code bin/leveret}, in compose files
  * and in containers. {@code docs/reference/configuration.md} describes each.
  *
- * @param isWitness the node votes, and has neither queues nor clients
  * @param members the nodes that a new node looks for, including itself
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
  * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeConfig(
         NodeName nodeName,
-        boolean isWitness,
+        NodeRole role,
         Path data,
         String secret,
         List<MemberAddress> members,
@@ -81,7 +81,7 @@ public record NodeConfig(
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
         return new NodeConfig(
                 name,
-                isWitness(settings),
+                role(settings),
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
                 members,
@@ -105,7 +105,11 @@ public record NodeConfig(
                 ShownSettings.variables(environment));
     }
 
-    private static boolean isWitness(EnvironmentSettings settings) {
+    public boolean isWitness() {
+        return role == NodeRole.WITNESS;
+    }
+
+    private static NodeRole role(EnvironmentSettings settings) {
         String role = settings.text("LEVERET_ROLE", "broker");
         if (!role.equals("broker") && !role.equals("witness")) {
             throw new ConfigException("LEVERET_ROLE: '" + role + "' is neither broker nor witness");
@@ -113,7 +117,7 @@ public record NodeConfig(
         if (role.equals("witness") && settings.flag("LEVERET_STANDBY")) {
             throw new ConfigException("LEVERET_STANDBY: a witness has no queues that a standby could take over");
         }
-        return role.equals("witness");
+        return role.equals("witness") ? NodeRole.WITNESS : NodeRole.BROKER;
     }
 
     private static @Nullable StandbySettings standby(

@@ -7,6 +7,7 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.raft.RaftRoles;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
@@ -51,7 +52,7 @@ public final class MemberStatus {
         MemberView self = new MemberView(
                 name.value(),
                 config.self().control(),
-                role(config.isWitness()),
+                role(config.role()),
                 raft(name),
                 version,
                 store == null ? null : store.boot(),
@@ -73,7 +74,7 @@ public final class MemberStatus {
         return new MemberView(
                 name.value(),
                 controls.get(name),
-                node == null ? null : role(node.isWitness()),
+                node == null ? null : role(node.role()),
                 raft(name),
                 new FeatureFlags(image).version(name),
                 node == null ? null : node.boot(),
@@ -83,8 +84,8 @@ public final class MemberStatus {
                 null);
     }
 
-    private static String role(boolean isWitness) {
-        return isWitness ? "witness" : "data";
+    private static String role(NodeRole role) {
+        return role == NodeRole.WITNESS ? "witness" : "data";
     }
 
     private @Nullable String raft(NodeName name) {

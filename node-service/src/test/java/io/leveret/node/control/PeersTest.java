@@ -20,6 +20,7 @@ import io.leveret.node.broker.auth.UsageElsewhere;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.control.http.Answer;
@@ -109,7 +110,7 @@ class PeersTest {
     }
 
     private void up(NodeName node) {
-        metadata.apply(new ClusterCommand.NodeUp(node, 1, new UUID(node.hashCode(), 0), false, Set.of()));
+        metadata.apply(new ClusterCommand.NodeUp(node, 1, new UUID(node.hashCode(), 0), NodeRole.BROKER, Set.of()));
     }
 
     private void answers(NodeName peer, String path, String body) {

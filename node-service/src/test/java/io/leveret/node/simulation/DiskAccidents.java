@@ -5,6 +5,7 @@ import io.leveret.node.broker.message.Origin;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.metadata.Retention;
@@ -100,7 +101,7 @@ final class DiskAccidents {
         ClusterImage image = cluster.metadata.newest();
         ClusterNode recorded = image.node(node.name);
         if (cluster.role != SimulatedCluster.Role.ACCIDENTS || recorded.boot() == node.boot) {
-            return new ClusterCommand.NodeUp(node.name, node.boot, node.store, false, node.damaged);
+            return new ClusterCommand.NodeUp(node.name, node.boot, node.store, NodeRole.BROKER, node.damaged);
         }
         boolean isReturning = returning.contains(node.name);
         Retention retention = new Retention(image, node.name, node.store);
@@ -136,7 +137,8 @@ final class DiskAccidents {
                         .map(QueuePlacement::incarnation)
                         .collect(Collectors.toSet())
                 : Set.of();
-        ClusterCommand.NodeUp up = new ClusterCommand.NodeUp(node.name, node.boot, node.store, false, incomplete);
+        ClusterCommand.NodeUp up =
+                new ClusterCommand.NodeUp(node.name, node.boot, node.store, NodeRole.BROKER, incomplete);
         return brought.isEmpty() ? up : new ClusterCommand.NodeBack(up, brought);
     }
 

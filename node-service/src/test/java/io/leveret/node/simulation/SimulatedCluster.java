@@ -12,6 +12,7 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.LeaderCore;
@@ -281,7 +282,7 @@ final class SimulatedCluster {
                 Map.of("ha-mode", "all", "ha-promote-on-failure", isUncleanAllowed ? "always" : "when-synced")))));
         for (SimulatedNode each : nodes) {
             each.boot = 0;
-            apply(new ClusterCommand.NodeUp(each.name, 1, each.store, false, each.damaged));
+            apply(new ClusterCommand.NodeUp(each.name, 1, each.store, NodeRole.BROKER, each.damaged));
         }
         if (role == Role.ACCIDENTS) {
             apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));

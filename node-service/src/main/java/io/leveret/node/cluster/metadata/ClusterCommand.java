@@ -38,8 +38,7 @@ public sealed interface ClusterCommand {
      *
      * @param damaged incarnations of queues whose local replica has lost records
      */
-    record NodeUp(NodeName node, long boot, UUID storeId, boolean isWitness, Set<Long> damaged)
-            implements ClusterCommand {}
+    record NodeUp(NodeName node, long boot, UUID storeId, NodeRole role, Set<Long> damaged) implements ClusterCommand {}
 
     /**
      * A {@link NodeUp} of a node that brings replicas which the metadata does not have any more. They become abandoned

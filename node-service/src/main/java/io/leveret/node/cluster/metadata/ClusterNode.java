@@ -11,7 +11,6 @@ import java.util.UUID;
  * @param boot grows with each start of the process
  * @param isLive no failure or stop was recorded since the last NodeUp
  * @param isDraining no leader is placed or moved here
- * @param isWitness the node votes and holds no queues
  * @param upSince the index of the NodeUp that recorded this boot
  */
 public record ClusterNode(
@@ -21,18 +20,22 @@ public record ClusterNode(
         long boot,
         boolean isLive,
         boolean isDraining,
-        boolean isWitness,
+        NodeRole role,
         long upSince) {
     ClusterNode withLive(boolean live) {
-        return new ClusterNode(name, number, storeId, boot, live, isDraining, isWitness, upSince);
+        return new ClusterNode(name, number, storeId, boot, live, isDraining, role, upSince);
     }
 
     ClusterNode withDraining(boolean draining) {
-        return new ClusterNode(name, number, storeId, boot, isLive, draining, isWitness, upSince);
+        return new ClusterNode(name, number, storeId, boot, isLive, draining, role, upSince);
     }
 
     /** Whether a replica of a queue may be placed here. */
     public boolean canHoldQueues() {
-        return isLive && !isWitness;
+        return isLive && role == NodeRole.BROKER;
+    }
+
+    public boolean isWitness() {
+        return role == NodeRole.WITNESS;
     }
 }

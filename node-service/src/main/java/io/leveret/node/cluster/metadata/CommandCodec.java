@@ -348,7 +348,7 @@ public final class CommandCodec {
         out.putText(command.node().value());
         out.putVar(command.boot());
         ImageBytes.writeUuid(out, command.storeId());
-        out.putFlag(command.isWitness());
+        out.putFlag(command.role() == NodeRole.WITNESS);
         list(out, command.damaged().stream().sorted().toList(), RecordWriter::putVar);
     }
 
@@ -357,7 +357,7 @@ public final class CommandCodec {
                 node(in),
                 in.getVar(),
                 ImageBytes.uuid(in),
-                in.getFlag(),
+                NodeRole.ofFlag(in.getFlag()),
                 new LinkedHashSet<>(list(in, RecordReader::getVar)));
     }
 

@@ -174,7 +174,7 @@ public final class ImageBytes {
                 in.getVar(),
                 in.getFlag(),
                 in.getFlag(),
-                in.getFlag(),
+                NodeRole.ofFlag(in.getFlag()),
                 in.getVar());
     }
 

@@ -46,7 +46,7 @@ final class NodeRules {
                 command.boot(),
                 true,
                 known != null && known.isDraining(),
-                command.isWitness(),
+                command.role(),
                 isNewBoot || known == null ? edit.index : known.upSince()));
         boolean isNewStore = known != null && !known.storeId().equals(command.storeId());
         List<QueueName> lost = new ArrayList<>();
@@ -165,7 +165,7 @@ final class NodeRules {
                 known.boot(),
                 false,
                 known.isDraining(),
-                known.isWitness(),
+                known.role(),
                 known.upSince()));
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(known.name()) != null) {

@@ -4,6 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.Retention;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.setaside.SetAside;
@@ -78,9 +79,9 @@ record Arrival(Set<Long> incomplete, Map<Long, Long> brought) {
     }
 
     /** The command by which the node is up. */
-    ClusterCommand command(MetadataStore store, boolean isWitness) {
+    ClusterCommand command(MetadataStore store, NodeRole role) {
         ClusterCommand.NodeUp up =
-                new ClusterCommand.NodeUp(store.localNode(), store.boot(), store.storeId(), isWitness, incomplete);
+                new ClusterCommand.NodeUp(store.localNode(), store.boot(), store.storeId(), role, incomplete);
         return brought.isEmpty() ? up : new ClusterCommand.NodeBack(up, brought);
     }
 }

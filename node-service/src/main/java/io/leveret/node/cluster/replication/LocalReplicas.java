@@ -9,6 +9,7 @@ import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Retention;
 import io.leveret.node.cluster.peer.PeerServiceId;
@@ -53,7 +54,6 @@ public final class LocalReplicas {
     /**
      * The parts of the node that replicas need.
      *
-     * @param isWitness whether this node votes on metadata but has no queues
      */
     public record Dependencies(
             MetadataStore store,
@@ -62,7 +62,7 @@ public final class LocalReplicas {
             List<SerialExecutor> loops,
             NodeClock clock,
             ReplicationSettings settings,
-            boolean isWitness) {}
+            NodeRole role) {}
 
     private final MetadataStore store;
     private final SerialExecutor executor;
@@ -99,7 +99,7 @@ public final class LocalReplicas {
                 .map(each -> new ReplicaLoop(each, journal))
                 .toList();
         this.assigned = new AssignedReplicas(context, replicas, loops);
-        this.nodeUp = new NodeUpProposal(store, executor, dependencies.isWitness(), this::serve);
+        this.nodeUp = new NodeUpProposal(store, executor, dependencies.role(), this::serve);
         this.moves = new PlannedMoveRequests(replicas, store, transport, executor);
         ReplicationService service = new ReplicationService(replicas, context);
         transport.register(PeerServiceId.REPLICAS, service);

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,17 +20,17 @@ final class NodeUpProposal {
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final boolean isWitness;
+    private final NodeRole role;
     private final Runnable whenApplied;
     private Arrival arrival = Arrival.WHOLE;
     private boolean isProposing;
     private boolean isStopped;
 
     /** @param whenApplied runs on the executor whenever a proposal finds that the node is up */
-    NodeUpProposal(MetadataStore store, SerialExecutor executor, boolean isWitness, Runnable whenApplied) {
+    NodeUpProposal(MetadataStore store, SerialExecutor executor, NodeRole role, Runnable whenApplied) {
         this.store = store;
         this.executor = executor;
-        this.isWitness = isWitness;
+        this.role = role;
         this.whenApplied = whenApplied;
     }
 
@@ -63,7 +64,7 @@ final class NodeUpProposal {
         } else {
             LOG.info("proposing that {} is up, boot {}", self, store.boot());
         }
-        store.propose(arrival.command(store, isWitness))
+        store.propose(arrival.command(store, role))
                 .whenComplete((outcome, failure) -> executor.execute(this::answered));
     }
 

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.OnlyCopy;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
@@ -66,7 +67,8 @@ public final class ForgetResource {
         MetadataStore store = resources.writable().store();
         if (image.node(node) == null) {
             // It has never been up, and only a node with a record can be forgotten. A witness gets no queue meanwhile.
-            Await.outcome(store.propose(new ClusterCommand.NodeUp(node, 0, new UUID(0, 0), true, Set.of())));
+            Await.outcome(
+                    store.propose(new ClusterCommand.NodeUp(node, 0, new UUID(0, 0), NodeRole.WITNESS, Set.of())));
             Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));
         }
         Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));

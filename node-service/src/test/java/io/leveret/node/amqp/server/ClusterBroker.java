@@ -17,6 +17,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
@@ -109,7 +110,7 @@ final class ClusterBroker implements AutoCloseable {
                     loops,
                     randomness));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
-                    store, journal, transport, loops.all(), clock, ReplicationSettings.standard(), false));
+                    store, journal, transport, loops.all(), clock, ReplicationSettings.standard(), NodeRole.BROKER));
             replicas.recover();
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));

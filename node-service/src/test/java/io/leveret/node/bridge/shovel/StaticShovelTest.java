@@ -8,6 +8,7 @@ import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
@@ -61,7 +62,7 @@ class StaticShovelTest {
         Path file = file(folder, "amqp://127.0.0.1:1", shovels);
         SharedMetadata.Node store = metadata.node(new NodeName(node), 1, UUID.randomUUID());
         stores.add(store);
-        metadata.apply(new ClusterCommand.NodeUp(store.localNode(), 1, store.storeId(), false, Set.of()));
+        metadata.apply(new ClusterCommand.NodeUp(store.localNode(), 1, store.storeId(), NodeRole.BROKER, Set.of()));
         Bridges bridges = new Bridges(
                 new Bridges.Dependencies(
                         store, null, null, () -> false, loops.next(), new SystemClock(), new SecureRandomness()),

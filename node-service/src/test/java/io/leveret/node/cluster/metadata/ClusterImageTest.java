@@ -158,8 +158,8 @@ class ClusterImageTest {
                 vhost("v"),
                 new ClusterCommand.Form(List.of(new DefinitionChange.PutPolicy(
                         new PolicyDefinition(Scenario.V, "p", ".", ApplyTo.ALL, 1, Map.of("ha-mode", "all"))))),
-                new ClusterCommand.NodeUp(n("a"), 1, STORE, false, Set.of(3L, 200L)),
-                new ClusterCommand.NodeUp(b, 1, new UUID(1, 2), false, Set.of()),
+                new ClusterCommand.NodeUp(n("a"), 1, STORE, NodeRole.BROKER, Set.of(3L, 200L)),
+                new ClusterCommand.NodeUp(b, 1, new UUID(1, 2), NodeRole.BROKER, Set.of()),
                 new ClusterCommand.Declare(declare, List.of(n("a"), b)),
                 new ClusterCommand.NodeDown(b, 1),
                 new ClusterCommand.NodeLeaving(b, 300),
@@ -192,7 +192,8 @@ class ClusterImageTest {
         all.add(new ClusterCommand.RenameNode(n("a"), n("z")));
         all.add(new ClusterCommand.OfFormatOne(vhost("v")));
         all.add(new ClusterCommand.NodeBack(
-                new ClusterCommand.NodeUp(n("a"), 2, STORE, false, Set.of(3L)), Map.of(3L, 7L, 1L << 48, 300L)));
+                new ClusterCommand.NodeUp(n("a"), 2, STORE, NodeRole.BROKER, Set.of(3L)),
+                Map.of(3L, 7L, 1L << 48, 300L)));
         for (ClusterCommand command : all) {
             CommandCodec.Proposal proposal = new CommandCodec.Proposal(op(1, 2, 1), command);
             assertThat(CommandCodec.decode(CommandCodec.encode(proposal))).isEqualTo(proposal);

@@ -22,7 +22,7 @@ class FeatureFlagsTest {
     }
 
     private void startOld(NodeName node, long boot) {
-        apply(new ClusterCommand.NodeUp(node, boot, new UUID(1, 1), false, Set.of()));
+        apply(new ClusterCommand.NodeUp(node, boot, new UUID(1, 1), NodeRole.BROKER, Set.of()));
     }
 
     private void startNew(NodeName node, long boot) {

@@ -42,7 +42,7 @@ class QueueRulesTest {
     @Test
     void declareLeavesOutNodesThatCannotHoldQueues() {
         s.down("b", 1);
-        s.apply(new ClusterCommand.NodeUp(n("w"), 1, new UUID(1, 1), true, Set.of()));
+        s.apply(new ClusterCommand.NodeUp(n("w"), 1, new UUID(1, 1), NodeRole.WITNESS, Set.of()));
         s.declare("r", true, "a", "b", "w", "c", "c");
         assertThat(s.shape("r")).isEqualTo("a | ac | ac | ac |  open");
         Outcome nowhere = s.declare("x", true, "b");

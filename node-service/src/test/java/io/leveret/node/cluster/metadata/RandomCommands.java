@@ -44,7 +44,8 @@ final class RandomCommands {
         UUID store = known == null || random.nextInt(20) == 0 ? new UUID(random.nextLong(), 1) : known.storeId();
         return switch (random.nextInt(10)) {
             case 0, 1 ->
-                new ClusterCommand.NodeUp(node, boot + random.nextInt(2), store, false, damaged(random, image));
+                new ClusterCommand.NodeUp(
+                        node, boot + random.nextInt(2), store, NodeRole.BROKER, damaged(random, image));
             case 2 -> new ClusterCommand.NodeDown(node, boot);
             case 6 -> new ClusterCommand.TakeTask("task" + random.nextInt(3), node, boot - random.nextInt(2));
             case 7 -> new ClusterCommand.LeaveTask("task" + random.nextInt(3), node, boot);
@@ -52,7 +53,7 @@ final class RandomCommands {
             case 4 ->
                 random.nextInt(20) == 0
                         ? new ClusterCommand.ForgetNode(node)
-                        : new ClusterCommand.NodeUp(node, boot + 1, store, false, Set.of());
+                        : new ClusterCommand.NodeUp(node, boot + 1, store, NodeRole.BROKER, Set.of());
             case 5 ->
                 new ClusterCommand.Define(new DefinitionChange.PutPolicy(new PolicyDefinition(
                         Scenario.V,

@@ -67,7 +67,7 @@ class RetentionTest {
         assertThat(verdict(replica, true)).isEqualTo(Verdict.MERGE);
         assertThat(verdict(replica, false)).as("it may be from another cluster").isEqualTo(Verdict.SET_ASIDE);
 
-        ClusterCommand.NodeUp up = new ClusterCommand.NodeUp(n("b"), 3, new UUID('b', 0), false, Set.of());
+        ClusterCommand.NodeUp up = new ClusterCommand.NodeUp(n("b"), 3, new UUID('b', 0), NodeRole.BROKER, Set.of());
         s.apply(new ClusterCommand.NodeBack(up, Map.of(replica.incarnation(), replica.generation())));
         assertThat(s.queue("q").abandoned()).containsExactly(n("b"));
         assertThat(verdict(replica, false)).isEqualTo(Verdict.KEEP);

@@ -53,7 +53,8 @@ public final class Scenario {
     }
 
     Outcome up(String node, long boot, int store, Set<Long> damaged) {
-        return apply(new ClusterCommand.NodeUp(n(node), boot, new UUID(node.charAt(0), store), false, damaged));
+        return apply(
+                new ClusterCommand.NodeUp(n(node), boot, new UUID(node.charAt(0), store), NodeRole.BROKER, damaged));
     }
 
     Outcome down(String node, long boot) {

@@ -15,6 +15,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.peer.LinkProbe;
@@ -169,7 +170,7 @@ final class ClusterFixture implements AutoCloseable {
                             bodyBytesMax,
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS)),
-                    false));
+                    NodeRole.BROKER));
             replicas.recover();
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store,

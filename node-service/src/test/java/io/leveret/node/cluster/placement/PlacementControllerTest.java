@@ -9,6 +9,7 @@ import io.leveret.model.control.LeaderMoves;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.runtime.ManualExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -313,7 +314,7 @@ class PlacementControllerTest {
             int reports = proposed(NodeDown.class).size();
             if (!scene.image.isLive(n("C"))) {
                 reported[reports] = second;
-                store.apply(new ClusterCommand.NodeUp(n("C"), 1, new UUID('C', 0), false, Set.of()));
+                store.apply(new ClusterCommand.NodeUp(n("C"), 1, new UUID('C', 0), NodeRole.BROKER, Set.of()));
             }
         }
         assertThat(proposed(NodeDown.class)).hasSize(5);
@@ -394,7 +395,7 @@ class PlacementControllerTest {
         scene.down("C");
         store.changed();
         pass(1_000);
-        store.apply(new ClusterCommand.NodeUp(n("C"), 1, new UUID('C', 0), false, Set.of()));
+        store.apply(new ClusterCommand.NodeUp(n("C"), 1, new UUID('C', 0), NodeRole.BROKER, Set.of()));
         store.isRaftLeader = true;
         pass(5_000);
         assertThat(proposed(NodeDown.class)).isEmpty();

@@ -15,6 +15,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import java.util.ArrayList;
@@ -71,12 +72,17 @@ final class Scene {
     void up(String node, boolean isWitness) {
         ClusterNode known = image.node(n(node));
         apply(new ClusterCommand.NodeUp(
-                n(node), known == null ? 1 : known.boot() + 1, new UUID(node.charAt(0), 0), isWitness, Set.of()));
+                n(node),
+                known == null ? 1 : known.boot() + 1,
+                new UUID(node.charAt(0), 0),
+                isWitness ? NodeRole.WITNESS : NodeRole.BROKER,
+                Set.of()));
     }
 
     /** The node starts again with an empty disk. */
     void upWiped(String node) {
-        apply(new ClusterCommand.NodeUp(n(node), boot(node) + 1, new UUID(node.charAt(0), index), false, Set.of()));
+        apply(new ClusterCommand.NodeUp(
+                n(node), boot(node) + 1, new UUID(node.charAt(0), index), NodeRole.BROKER, Set.of()));
     }
 
     void down(String node) {

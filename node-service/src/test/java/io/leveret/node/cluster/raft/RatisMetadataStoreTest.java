@@ -14,6 +14,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MajorityListener;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Scenario;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
@@ -66,8 +67,8 @@ class RatisMetadataStoreTest extends MetadataStores {
 
     private void up(String name) throws Exception {
         RatisMetadataStore store = stores.get(name);
-        assertThat(get(store.propose(
-                                new ClusterCommand.NodeUp(n(name), store.boot(), store.storeId(), false, Set.of())))
+        assertThat(get(store.propose(new ClusterCommand.NodeUp(
+                                n(name), store.boot(), store.storeId(), NodeRole.BROKER, Set.of())))
                         .isRefused())
                 .isFalse();
     }

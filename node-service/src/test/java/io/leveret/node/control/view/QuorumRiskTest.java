@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +34,8 @@ class QuorumRiskTest {
         ClusterImage image = ClusterImage.EMPTY;
         for (int i = 0; i < live; i++) {
             boolean isWitness = i == 2;
-            ClusterCommand up = new ClusterCommand.NodeUp(voters.get(i), 1, new UUID(1, i), isWitness, Set.of());
+            ClusterCommand up = new ClusterCommand.NodeUp(
+                    voters.get(i), 1, new UUID(1, i), isWitness ? NodeRole.WITNESS : NodeRole.BROKER, Set.of());
             image = image.apply(i + 1, up).image();
         }
         QuorumRisk risk = QuorumRisk.ofStop(voters.get(0), voters, image, QueuePlacement::nodes);
