@@ -12,8 +12,8 @@ import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
 import io.leveret.node.cluster.progress.ProgressExchange;
-import io.leveret.node.cluster.raft.Comeback;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.cluster.raft.Rejoin;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.NodeConfig;
@@ -21,25 +21,25 @@ import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.definitions.StartDefinitions;
 import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.control.scope.Greetings;
+import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.coordination.MetadataBarrier;
 import io.leveret.node.coordination.SeenProcesses;
 import io.leveret.node.journal.FileJournal;
-import io.leveret.node.lifecycle.ClusterContact;
+import io.leveret.node.lifecycle.ClusterConnector;
+import io.leveret.node.lifecycle.ClusterLeave;
 import io.leveret.node.lifecycle.DataFolder;
-import io.leveret.node.lifecycle.Departure;
 import io.leveret.node.lifecycle.ForceBootWatch;
 import io.leveret.node.lifecycle.HangingDisk;
 import io.leveret.node.lifecycle.Maintenance;
-import io.leveret.node.lifecycle.OtherSide;
-import io.leveret.node.lifecycle.Setback;
+import io.leveret.node.lifecycle.MajorityFinder;
+import io.leveret.node.lifecycle.RestartReason;
 import io.leveret.node.lifecycle.SyncBeforeStop;
 import io.leveret.node.prometheus.BrokerMetrics;
+import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
-import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
@@ -106,7 +106,7 @@ final class Broker {
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
     private final CompletableFuture<Object> abandoned = new CompletableFuture<>();
-    private final Opened opened = new Opened();
+    private final CloseStack opened = new CloseStack();
 
     private final FileJournal journal;
     private final RatisMetadataStore store;
@@ -121,7 +121,7 @@ final class Broker {
     private final ForceBootWatch forceBoots;
     private final ProgressExchange progress;
     private final SetAside setAside;
-    private final CompletableFuture<Setback> setback = new CompletableFuture<>();
+    private final CompletableFuture<RestartReason> setback = new CompletableFuture<>();
     /** What the data folder said before this start. Only queues with messages need it. */
     private StoredMetadata storedAtStart = StoredMetadata.NONE;
 
@@ -208,7 +208,7 @@ final class Broker {
                 && heldAtStart().values().stream().anyMatch(each -> each > 0)) {
             storedAtStart = StoredMetadata.read(settings.metadata(data.path()));
         }
-        OtherSide others = new OtherSide(config, clock, randomness);
+        MajorityFinder others = new MajorityFinder(config, clock, randomness);
         return new ForceBootWatch(store, replicas.found(), settings.roster(), settings.metadata(data.path()), others);
     }
 
@@ -217,7 +217,7 @@ final class Broker {
     }
 
     /** Completes when this broker must be closed and started again. Others may complete it. A blocked {@link #start} fails. */
-    CompletableFuture<Setback> setback() {
+    CompletableFuture<RestartReason> setback() {
         return setback;
     }
 
@@ -294,7 +294,7 @@ final class Broker {
     private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
         setback.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
         parts.alarms.listenTo(transport);
-        return new ClusterContact(settings, data, store, transport, progress, opened, faults)
+        return new ClusterConnector(settings, data, store, transport, progress, opened, faults)
                 .make(identity, setback, abandoned);
     }
 
@@ -305,7 +305,7 @@ final class Broker {
                             + " holds queues, so it cannot become a witness. Start it as before and reset it, or let the cluster forget it");
         }
         replicas.deliveredAtStop().takeFrom(data.path());
-        boolean isReturning = new Comeback(settings.metadata(data.path())).isReturning();
+        boolean isReturning = new Rejoin(settings.metadata(data.path())).isReturning();
         forceBoots.bringUp(
                 () -> replicas.sortOut(storedAtStart, isReturning, setAside), () -> await(replicas.start()), abandoned);
         PlacementController placement = open(new PlacementController(
@@ -319,10 +319,10 @@ final class Broker {
         placement.start();
     }
 
-    /** In place of {@link #start}: see {@link Departure#run}. The caller closes this broker with {@link #abandon}. */
+    /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */
     Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
-        return new Departure(store, replicas, new Greetings(config.secret(), clock, randomness), abandoned)
+        return new ClusterLeave(store, replicas, new DiscoveryClient(config.secret(), clock, randomness), abandoned)
                 .run(() -> startReplicas(meetCluster()), within);
     }
 

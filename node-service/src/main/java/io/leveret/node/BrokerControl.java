@@ -17,7 +17,7 @@ import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.cluster.replication.RestorePage;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.TlsSettings;
-import io.leveret.node.control.definitions.FollowedCluster;
+import io.leveret.node.control.definitions.DefinitionSync;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues;
 import io.leveret.node.control.scope.ListenerCertificates;
@@ -47,7 +47,7 @@ final class BrokerControl {
     /** Gives the control API its view of the parts, and lets the bridges import definitions through it. */
     static ControlScope connect(BrokerParts parts) {
         ControlScope scope = scope(parts.base.config(), parts.base, parts);
-        parts.bridges.followDefinitions(new FollowedCluster(scope));
+        parts.bridges.followDefinitions(new DefinitionSync(scope));
         return scope;
     }
 

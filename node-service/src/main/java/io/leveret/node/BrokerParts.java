@@ -27,12 +27,12 @@ import io.leveret.node.coordination.ClusterPlanner;
 import io.leveret.node.coordination.ClusterUsage;
 import io.leveret.node.coordination.Evictions;
 import io.leveret.node.journal.Journal;
+import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.NodeClock;
-import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SerialExecutor;
@@ -81,7 +81,7 @@ final class BrokerParts {
     final ClusterPlanner planner = new ClusterPlanner();
 
     /** @param opened takes the parts that must be closed */
-    BrokerParts(Base base, AmqpServerConfig listeners, Opened opened, FaultHandler faults) throws IOException {
+    BrokerParts(Base base, AmqpServerConfig listeners, CloseStack opened, FaultHandler faults) throws IOException {
         this.base = base;
         NodeConfig config = base.config();
         MetadataStore store = base.store();

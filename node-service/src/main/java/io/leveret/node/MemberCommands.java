@@ -7,7 +7,7 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
-import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MetadataFolder;
@@ -16,15 +16,15 @@ import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.scope.KnownMembers;
 import io.leveret.node.control.scope.MemberControl;
-import io.leveret.node.lifecycle.Admission;
-import io.leveret.node.lifecycle.ClosedFolder;
-import io.leveret.node.lifecycle.ClusterEntry;
+import io.leveret.node.lifecycle.ClusterJoin;
 import io.leveret.node.lifecycle.DataFolder;
+import io.leveret.node.lifecycle.DataFolderCheck;
+import io.leveret.node.lifecycle.DataFolderReset;
 import io.leveret.node.lifecycle.ForgottenException;
+import io.leveret.node.lifecycle.MajorityFinder;
 import io.leveret.node.lifecycle.MemberStatus;
-import io.leveret.node.lifecycle.OtherSide;
 import io.leveret.node.lifecycle.ProcessState;
-import io.leveret.node.lifecycle.Setback;
+import io.leveret.node.lifecycle.RestartReason;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
@@ -69,9 +69,9 @@ final class MemberCommands implements MemberControl {
     private final String version;
     private final Host host;
     private final ProcessState state;
-    private final ClusterEntry entry;
-    private final ClosedFolder folder;
-    private final Admission admission;
+    private final ClusterJoin entry;
+    private final DataFolderReset folder;
+    private final DataFolderCheck admission;
     private final DataFolder ownData;
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
@@ -81,9 +81,9 @@ final class MemberCommands implements MemberControl {
             String version,
             Host host,
             ProcessState state,
-            ClusterEntry entry,
-            ClosedFolder folder,
-            Admission admission) {
+            ClusterJoin entry,
+            DataFolderReset folder,
+            DataFolderCheck admission) {
         this.config = config;
         this.version = version;
         this.host = host;
@@ -108,7 +108,7 @@ final class MemberCommands implements MemberControl {
 
     private void force(Set<NodeName> forgotten) throws IOException {
         Roster roster = entry.stored().orElseThrow(() -> new IOException("this node has no metadata to continue with"));
-        List<Standing> serving = new OtherSide(config, clock, randomness)
+        List<MajorityReport> serving = new MajorityFinder(config, clock, randomness)
                 .ask(roster, Set.of(), any -> true)
                 .join();
         if (!serving.isEmpty()) {
@@ -151,7 +151,8 @@ final class MemberCommands implements MemberControl {
             Broker running = host.broker();
             if (running != null) {
                 running.setback()
-                        .complete(Setback.of("it serves a cluster of its own, but " + node + " counts it as a member"));
+                        .complete(RestartReason.of(
+                                "it serves a cluster of its own, but " + node + " counts it as a member"));
             }
         }
     }
@@ -163,7 +164,7 @@ final class MemberCommands implements MemberControl {
     }
 
     @Override
-    public Standing standing(NodeName asking) {
+    public MajorityReport standing(NodeName asking) {
         Broker running = host.broker();
         if (running == null || state.isStarting()) {
             throw new IllegalStateException("the broker does not run");

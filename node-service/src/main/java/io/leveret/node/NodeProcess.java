@@ -6,13 +6,13 @@ import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.scope.NodeControl;
-import io.leveret.node.lifecycle.Admission;
-import io.leveret.node.lifecycle.ClosedFolder;
-import io.leveret.node.lifecycle.ClusterEntry;
+import io.leveret.node.lifecycle.ClusterJoin;
 import io.leveret.node.lifecycle.DataFolder;
+import io.leveret.node.lifecycle.DataFolderCheck;
+import io.leveret.node.lifecycle.DataFolderReset;
 import io.leveret.node.lifecycle.ForgottenException;
 import io.leveret.node.lifecycle.ProcessState;
-import io.leveret.node.lifecycle.Setback;
+import io.leveret.node.lifecycle.RestartReason;
 import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FaultHandler;
@@ -65,10 +65,10 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
     private final DataFolder ownData;
-    private final ClusterEntry entry;
+    private final ClusterJoin entry;
     private final SetAside setAside;
-    private final ClosedFolder folder;
-    private final Admission admission;
+    private final DataFolderReset folder;
+    private final DataFolderCheck admission;
     private final MemberCommands commands;
     private final BlockingThread restarts;
     private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
@@ -94,10 +94,10 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         this.state = new ProcessState(readiness);
         this.restarts = new BlockingThread("restart", fault -> faults.fatal(String.valueOf(fault.getMessage()), fault));
         this.ownData = new DataFolder(config.data(), null);
-        this.entry = new ClusterEntry(config, clock, randomness, () -> isStopAsked);
+        this.entry = new ClusterJoin(config, clock, randomness, () -> isStopAsked);
         this.setAside = new SetAside(config.data(), clock);
-        this.folder = new ClosedFolder(config, entry, setAside, faults, version);
-        this.admission = new Admission(config, entry, folder, clock);
+        this.folder = new DataFolderReset(config, entry, setAside, faults, version);
+        this.admission = new DataFolderCheck(config, entry, folder, clock);
         this.commands = new MemberCommands(config, version, this, state, entry, folder, admission);
     }
 
@@ -204,7 +204,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     private void giveUp(Broker failed) throws IOException {
-        Setback setback = failed.setback().join();
+        RestartReason setback = failed.setback().join();
         LOG.warn("the broker starts again: {}", setback.why());
         broker = null;
         failed.abandon();

@@ -8,8 +8,8 @@ import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.prometheus.MetricsServer;
+import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.FatalFaultHandler;
-import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsMaterial;
@@ -26,7 +26,7 @@ public final class ServedNode implements AutoCloseable {
             Objects.requireNonNullElse(ServedNode.class.getPackage().getImplementationVersion(), "unpackaged");
 
     private final NodeProcess process;
-    private final Opened opened = new Opened();
+    private final CloseStack opened = new CloseStack();
     private volatile boolean isReady;
 
     /**

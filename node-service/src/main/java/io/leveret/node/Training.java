@@ -9,8 +9,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.log.NodeLog;
+import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.FileTree;
-import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.WorkerPool;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class Training {
         LOG.info("warming up with {} messages", messages);
         try {
             Path folder = Files.createTempDirectory("leveret-warm-up");
-            try (Opened after = new Opened()) {
+            try (CloseStack after = new CloseStack()) {
                 after.add(() -> FileTree.delete(folder));
                 after.add(NodeLog.errorsOnly());
                 run(folder, messages);
@@ -87,7 +87,7 @@ public final class Training {
 
     private static void run(Path folder, int messages) throws Exception {
         List<NodeConfig> nodes = configure(folder);
-        try (Opened opened = new Opened()) {
+        try (CloseStack opened = new CloseStack()) {
             WorkerPool starts = opened.add(new WorkerPool("training", nodes.size(), 1));
             CompletableFuture.allOf(nodes.stream()
                             .map(each -> {
@@ -144,7 +144,7 @@ public final class Training {
 
     private static List<Integer> freePorts(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
-        try (Opened sockets = new Opened()) {
+        try (CloseStack sockets = new CloseStack()) {
             while (ports.size() < count) {
                 ports.add(sockets.add(new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK)))
                         .getLocalPort());

@@ -152,7 +152,7 @@ class ArchitectureTest {
                                         && call.getTargetOwner().isEquivalentTo(DataFolder.class)))
                 .filter(call -> !each.getPackageName().equals(ROOT + "journal"))
                 .forEach(call -> callers.add(each.getSimpleName())));
-        assertThat(callers).containsExactly("AssignedReplicas", "ClosedFolder", "ReplicaDisk", "StoredReplicas");
+        assertThat(callers).containsExactly("AssignedReplicas", "DataFolderReset", "ReplicaDisk", "StoredReplicas");
     }
 
     @Test

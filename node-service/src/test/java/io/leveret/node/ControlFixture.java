@@ -32,9 +32,9 @@ import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.scope.NodeControl;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
-import io.leveret.node.runtime.Opened;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
@@ -58,7 +58,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     public static final String SECRET = "a secret of enough letters";
 
     private final RecordedFaults faults = new RecordedFaults();
-    private final Opened opened = new Opened();
+    private final CloseStack opened = new CloseStack();
     private final SharedMetadata.Node store;
     private final LocalReplicas replicas;
     private final SetAside setAside;

@@ -48,7 +48,7 @@ final class Bridge {
         Target target(BridgePlan plan, BrokerAddress address);
 
         /** Deletes what a copy has left at its source. */
-        void deleteCopy(BridgePlan plan, Place.Copy copy, BrokerAddress address) throws BridgeException;
+        void deleteCopy(BridgePlan plan, SourcePlace.Copy copy, BrokerAddress address) throws BridgeException;
 
         /** Brings the definitions of the source here, if the plan wants it. @return why that failed; null when it did not */
         @Nullable
@@ -107,7 +107,7 @@ final class Bridge {
     /** The definitions of this cluster have changed. Any thread. @param next continues the plan so far */
     void goOn(BridgePlan next) {
         plan = next;
-        if (plan.from().place() instanceof Place.Copy) {
+        if (plan.from().place() instanceof SourcePlace.Copy) {
             thread.execute(() -> {
                 Run current = run;
                 if (current != null && current.transfer != null) {
@@ -130,7 +130,7 @@ final class Bridge {
                 retry.cancel();
             }
             closeRun();
-            if (isForGood && plan.from().place() instanceof Place.Copy copy && copy.isDeletedAtEnd()) {
+            if (isForGood && plan.from().place() instanceof SourcePlace.Copy copy && copy.isDeletedAtEnd()) {
                 deleteCopy(copy);
             }
             then.run();
@@ -138,7 +138,7 @@ final class Bridge {
         thread.close();
     }
 
-    private void deleteCopy(Place.Copy copy) {
+    private void deleteCopy(SourcePlace.Copy copy) {
         String reason = "";
         for (BrokerAddress each : plan.from().addresses()) {
             try {
@@ -240,7 +240,8 @@ final class Bridge {
             // Deliveries wait for this thread, so they find the transfer.
             stamp = plan.stamp(new Route(ends.clusterName(), from, opened[0].clusterName(), to));
             long most = plan.from().messagesMax();
-            transfer = new Transfer(plan.ackMode(), most == From.QUEUE_LENGTH ? opened[0].messages() : most, this);
+            transfer = new Transfer(
+                    plan.ackMode(), most == SourceSettings.QUEUE_LENGTH ? opened[0].messages() : most, this);
             lastReason = null;
             LOG.info("{} runs, from {} to {}", plan.shown(), from, to);
             progress.running(from, to, fault);
@@ -248,7 +249,7 @@ final class Bridge {
                 progress.idle(true);
                 askDemand();
             }
-            if (plan.from().place() instanceof Place.Queue queue && queue.isOfCopies()) {
+            if (plan.from().place() instanceof SourcePlace.Queue queue && queue.isOfCopies()) {
                 measureLag();
             }
         }
@@ -342,7 +343,7 @@ final class Bridge {
 
         /** A pause ends the consumer, and an auto-delete queue would be deleted with its last one. */
         private boolean isDeletedByPause() {
-            return !isPaused && plan.from().place() instanceof Place.Existing queue && queue.isAutoDelete();
+            return !isPaused && plan.from().place() instanceof SourcePlace.Existing queue && queue.isAutoDelete();
         }
 
         /** Runs the task on the bridge's thread, unless this run has ended. */
@@ -366,14 +367,14 @@ final class Bridge {
         }
 
         @Override
-        public void taken(Taken message) {
+        public void taken(SourceMessage message) {
             here(it -> {
                 lag.add();
                 Message stamped = Objects.requireNonNull(stamp).on(message, clock.currentTimeMillis());
                 if (stamped == null) {
                     acknowledge(message.tag(), false);
                 } else {
-                    it.taken(new Taken(message.tag(), stamped, message.isRedelivered()));
+                    it.taken(new SourceMessage(message.tag(), stamped, message.isRedelivered()));
                 }
             });
         }
@@ -416,7 +417,7 @@ final class Bridge {
         }
 
         @Override
-        public void publish(long number, Taken message) {
+        public void publish(long number, SourceMessage message) {
             Objects.requireNonNull(target).publish(number, message.message(), message.isRedelivered());
             if (plan.ackMode() != AckMode.ON_CONFIRM) {
                 moved(1);

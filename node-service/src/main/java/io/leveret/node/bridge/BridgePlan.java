@@ -14,9 +14,9 @@ public interface BridgePlan {
     /** What another broker shows as the name of the connection. Sources of the same name share a connection. */
     String connectionName();
 
-    From from();
+    SourceSettings from();
 
-    To to();
+    TargetSettings to();
 
     AckMode ackMode();
 
@@ -76,7 +76,7 @@ public interface BridgePlan {
         return false;
     }
 
-    /** For {@link Place.Copy}: how the queue at the source is to be bound. @param suffix names this set of bindings */
+    /** For {@link SourcePlace.Copy}: how the queue at the source is to be bound. @param suffix names this set of bindings */
     default Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
         return Set.of();
     }

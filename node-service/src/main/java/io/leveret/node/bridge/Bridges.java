@@ -343,7 +343,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         }
 
         @Override
-        public void deleteCopy(BridgePlan plan, Place.Copy copy, BrokerAddress address) throws BridgeException {
+        public void deleteCopy(BridgePlan plan, SourcePlace.Copy copy, BrokerAddress address) throws BridgeException {
             if (address.isLocal()) {
                 Topology topology =
                         new LocalTopology(broker.vhost(address.localVhost()), broker.rights(plan.reader()), "");

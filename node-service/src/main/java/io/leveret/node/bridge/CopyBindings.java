@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Keeps the queue of a {@link Place.Copy} bound as the exchange of this cluster is. AMQP cannot list bindings, so a bridge
+ * Keeps the queue of a {@link SourcePlace.Copy} bound as the exchange of this cluster is. AMQP cannot list bindings, so a bridge
  * that starts does not know which ones there are. It makes a new relay exchange with the right bindings, binds the queue to
  * it, and deletes the relay of the last run with all its bindings.
  *
@@ -23,13 +23,13 @@ final class CopyBindings {
     private static final UpstreamBinding ALL = new UpstreamBinding("", Map.of());
 
     private final Topology topology;
-    private final Place.Copy place;
+    private final SourcePlace.Copy place;
     private final Function<String, Set<UpstreamBinding>> wanted;
     private final Set<UpstreamBinding> bound = new HashSet<>();
     private String suffix = "";
 
     /** @param wanted the right bindings now, for a relay with this suffix */
-    CopyBindings(Topology topology, Place.Copy place, Function<String, Set<UpstreamBinding>> wanted) {
+    CopyBindings(Topology topology, SourcePlace.Copy place, Function<String, Set<UpstreamBinding>> wanted) {
         this.topology = topology;
         this.place = place;
         this.wanted = wanted;
@@ -47,7 +47,7 @@ final class CopyBindings {
         if (!topology.hasExchange(place.exchange())) {
             throw new BridgeException("there is no exchange '" + place.exchange() + "'");
         }
-        topology.declareIfMissing(new Place.Queue(place.queue(), true, false, place.queueArguments()));
+        topology.declareIfMissing(new SourcePlace.Queue(place.queue(), true, false, place.queueArguments()));
         suffix = freeSuffix();
         topology.declareRelay(relay(suffix), PURPOSE);
         refresh();

@@ -14,7 +14,7 @@ public record Declarations(List<Step> steps) {
     public sealed interface Step {}
 
     /** A queue. One without a name ends with the bridge. */
-    public record OfQueue(Place.Queue queue) implements Step {}
+    public record OfQueue(SourcePlace.Queue queue) implements Step {}
 
     /** A binding of a queue, or of another exchange. */
     public record OfBinding(String source, String destination, boolean isToQueue, UpstreamBinding binding)
@@ -39,7 +39,7 @@ public record Declarations(List<Step> steps) {
         return last;
     }
 
-    private static String declare(Topology topology, Place.Queue queue) throws BridgeException {
+    private static String declare(Topology topology, SourcePlace.Queue queue) throws BridgeException {
         if (queue.name().isEmpty()) {
             return topology.declareOwnQueue(queue.arguments());
         }

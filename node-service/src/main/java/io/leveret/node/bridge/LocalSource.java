@@ -33,7 +33,7 @@ final class LocalSource implements Source {
     private @Nullable Consumer consumer;
     private @Nullable QueueHandle handle;
 
-    /** @param bindings the right bindings of a {@link Place.Copy} now */
+    /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
     LocalSource(
             LocalBroker broker,
             BridgePlan plan,
@@ -53,10 +53,10 @@ final class LocalSource implements Source {
         vhost = found;
         try {
             UserRights rights = broker.rights(plan.reader());
-            if (plan.from().place() instanceof Place.Queue wanted) {
+            if (plan.from().place() instanceof SourcePlace.Queue wanted) {
                 rights.readQueue(new QueueName(found.name(), wanted.name()));
             }
-            if (plan.from().place() instanceof Place.Existing existing) {
+            if (plan.from().place() instanceof SourcePlace.Existing existing) {
                 rights.readQueue(new QueueName(found.name(), existing.name()));
             }
             SourceQueue declared = SourceQueue.declare(new LocalTopology(found, rights, owner), plan, bindings);
@@ -122,7 +122,7 @@ final class LocalSource implements Source {
     public void close() {
         onConsumer(Consumer::close);
         consumer = null;
-        if (vhost != null && plan.from().place() instanceof Place.Exchange) {
+        if (vhost != null && plan.from().place() instanceof SourcePlace.Exchange) {
             vhost.closeOwner(owner);
         }
     }
@@ -167,7 +167,7 @@ final class LocalSource implements Source {
             if (!isClosed) {
                 bytes.put(number, message.memoryBytes());
                 unacknowledged += message.memoryBytes();
-                listener.taken(new Taken(number, message, isRedelivered));
+                listener.taken(new SourceMessage(number, message, isRedelivered));
             }
         }
 

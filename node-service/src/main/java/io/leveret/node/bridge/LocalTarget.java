@@ -78,7 +78,7 @@ final class LocalTarget implements Target, Publisher {
         String exchange = plan.to().exchange();
         if (queue != null) {
             topology.declareIfMissing(
-                    new Place.Queue(queue, true, false, plan.to().queueArguments()));
+                    new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
             handle = LocalBroker.await(found.openQueue(queue, ""));
         } else if (exchange != null && !exchange.isEmpty()) {
             LocalBroker.await(found.inspectExchange(exchange));
@@ -140,7 +140,7 @@ final class LocalTarget implements Target, Publisher {
             throw new IllegalStateException("not open");
         }
         rights.publish(new ExchangeName(open.name(), message.exchange())).check(message.routingKey());
-        return plan.from().place() instanceof Place.Queue source && source.isOfCopies()
+        return plan.from().place() instanceof SourcePlace.Queue source && source.isOfCopies()
                 ? open.routeCopy(message)
                 : open.route(message);
     }

@@ -53,7 +53,7 @@ final class LocalTopology implements Topology {
     }
 
     @Override
-    public void declareIfMissing(Place.Queue wanted) throws BridgeException {
+    public void declareIfMissing(SourcePlace.Queue wanted) throws BridgeException {
         if (!hasQueue(wanted.name())) {
             declare(new QueueDeclaration(
                     wanted.name(), false, wanted.isDurable(), false, wanted.isAutoDelete(), wanted.arguments()));

@@ -26,7 +26,7 @@ final class RemoteSource implements Source {
     private SourceQueue queue = new SourceQueue("", null);
     private @Nullable String consumerTag;
 
-    /** @param bindings the right bindings of a {@link Place.Copy} now */
+    /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
     RemoteSource(
             RemoteConnections connections,
             BridgePlan plan,
@@ -99,7 +99,7 @@ final class RemoteSource implements Source {
             prefetch.seen(body.length);
             lastTag = envelope.getDeliveryTag();
             if (listener != null) {
-                listener.taken(new Taken(
+                listener.taken(new SourceMessage(
                         envelope.getDeliveryTag(),
                         RemoteConnections.message(envelope.getExchange(), envelope.getRoutingKey(), properties, body),
                         envelope.isRedeliver()));
@@ -179,11 +179,11 @@ final class RemoteSource implements Source {
     }
 
     private boolean isKeptWithoutConsumer() {
-        Place place = plan.from().place();
-        return place instanceof Place.Copy
-                || place instanceof Place.Exchange
-                || (place instanceof Place.Queue wanted && wanted.isOfCopies())
-                || (place instanceof Place.Existing existing && !existing.isAutoDelete());
+        SourcePlace place = plan.from().place();
+        return place instanceof SourcePlace.Copy
+                || place instanceof SourcePlace.Exchange
+                || (place instanceof SourcePlace.Queue wanted && wanted.isOfCopies())
+                || (place instanceof SourcePlace.Existing existing && !existing.isAutoDelete());
     }
 
     @Override

@@ -43,7 +43,7 @@ final class RemoteTarget implements Target {
             String exchange = plan.to().exchange();
             if (queue != null) {
                 topology.declareIfMissing(
-                        new Place.Queue(queue, true, false, plan.to().queueArguments()));
+                        new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
             } else if (exchange != null && !exchange.isEmpty() && !topology.hasExchange(exchange)) {
                 throw new BridgeException("there is no exchange '" + exchange + "'");
             }

@@ -62,7 +62,7 @@ final class RemoteTopology implements Topology {
     }
 
     @Override
-    public void declareIfMissing(Place.Queue queue) throws BridgeException {
+    public void declareIfMissing(SourcePlace.Queue queue) throws BridgeException {
         if (!hasQueue(queue.name())) {
             call(channel -> channel.queueDeclare(
                     queue.name(), queue.isDurable(), false, queue.isAutoDelete(), queue.arguments()));

@@ -4,7 +4,7 @@ package io.leveret.node.bridge;
 interface Source {
     /** Hears of messages, on any thread. */
     interface Listener {
-        void taken(Taken message);
+        void taken(SourceMessage message);
 
         /** No further message will come. */
         void ended(String reason);

@@ -13,5 +13,5 @@ public interface Stamp {
      * @return null when the message is not to be forwarded: it leaves its source as if it had been
      */
     @Nullable
-    Message on(Taken taken, long nowMillis);
+    Message on(SourceMessage taken, long nowMillis);
 }

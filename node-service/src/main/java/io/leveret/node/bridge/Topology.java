@@ -5,7 +5,7 @@ import java.util.Map;
 /** Declares what a bridge needs at one of its ends. Calls wait for the answer of the broker. */
 interface Topology {
     /** Declares a queue, unless there is one of this name. An existing queue may have any properties. */
-    void declareIfMissing(Place.Queue queue) throws BridgeException;
+    void declareIfMissing(SourcePlace.Queue queue) throws BridgeException;
 
     boolean hasQueue(String queue) throws BridgeException;
 

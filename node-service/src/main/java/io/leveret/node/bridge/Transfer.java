@@ -15,7 +15,7 @@ final class Transfer {
     /** Does what this class decides. */
     interface Ends {
         /** @param number 1, 2, 3 … in this run */
-        void publish(long number, Taken message);
+        void publish(long number, SourceMessage message);
 
         /** @param isMultiple all earlier messages are acknowledged, too */
         void acknowledge(long tag, boolean isMultiple);
@@ -23,7 +23,7 @@ final class Transfer {
 
     private final AckMode mode;
     private final Ends ends;
-    private final ArrayDeque<Taken> waiting = new ArrayDeque<>();
+    private final ArrayDeque<SourceMessage> waiting = new ArrayDeque<>();
     /** The tags at the source, by the numbers of the publishes. */
     private final NavigableMap<Long, Long> unconfirmed = new TreeMap<>();
 
@@ -39,7 +39,7 @@ final class Transfer {
     }
 
     /** The source has delivered a message. */
-    void taken(Taken message) {
+    void taken(SourceMessage message) {
         waiting.add(message);
         flow();
     }
@@ -52,7 +52,7 @@ final class Transfer {
 
     private void flow() {
         while (!isBlocked && left != 0 && !waiting.isEmpty()) {
-            Taken next = waiting.remove();
+            SourceMessage next = waiting.remove();
             left--;
             published++;
             if (mode == AckMode.NO_ACK) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * The journal in a folder of its own.
  *
  * <p>Threads: the <b>writer</b> writes and fsyncs groups ({@link WriteAheadLog}), the <b>reader</b> answers reads
- * ({@link JournalReader}), the <b>background</b> releases files ({@link Background}). Each thread runs a loop of steps
+ * ({@link JournalReader}), the <b>background</b> releases files ({@link JournalCompaction}). Each thread runs a loop of steps
  * and sleeps until it is woken. Tests call the steps one by one.
  *
  * <p>States: new → {@link #recover} → open → closed. A failed fsync is fatal, and so is a failed write, unless the disk
@@ -43,7 +43,7 @@ public final class FileJournal implements Journal {
     private final AppendBuffer buffer;
     private final GroupCounters counters;
     private final WriteAheadLog log;
-    private final Background background;
+    private final JournalCompaction background;
     private final JournalReader reader;
     /** Null when no other process may take the folder over. */
     private final @Nullable WriteLease lease;
@@ -89,7 +89,7 @@ public final class FileJournal implements Journal {
         buffer = new AppendBuffer(settings);
         counters = new GroupCounters(clock);
         log = new WriteAheadLog(storage, buffer, settings, counters);
-        background = new Background(storage, log, buffer, settings, clock, new BackgroundCallbacks());
+        background = new JournalCompaction(storage, log, buffer, settings, clock, new BackgroundCallbacks());
         reader = new JournalReader(buffer, background::find, clock);
     }
 
@@ -285,7 +285,7 @@ public final class FileJournal implements Journal {
         }
     }
 
-    private final class BackgroundCallbacks implements Background.Callbacks {
+    private final class BackgroundCallbacks implements JournalCompaction.Callbacks {
         @Override
         public void ringBackground() {
             ring(backgroundThread, true);

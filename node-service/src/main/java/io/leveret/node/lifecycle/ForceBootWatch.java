@@ -9,14 +9,14 @@ import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.ForceBootReport.Fate;
 import io.leveret.node.cluster.metadata.ForceBootReport.Line;
 import io.leveret.node.cluster.metadata.MajorityListener;
+import io.leveret.node.cluster.metadata.MajorityReport;
+import io.leveret.node.cluster.metadata.MajorityReport.Copy;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.metadata.Standing;
-import io.leveret.node.cluster.metadata.Standing.Copy;
-import io.leveret.node.cluster.raft.Comeback;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.cluster.raft.Rejoin;
 import io.leveret.node.cluster.replication.FoundMessages;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.Worker;
@@ -58,10 +58,10 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
     private final FoundMessages found;
     private final Roster atStart;
     private final Path folder;
-    private final Comeback comeback;
-    private final OtherSide others;
-    private final CompletableFuture<Setback> leftBehind = new CompletableFuture<>();
-    private volatile CompletableFuture<List<Standing>> asked = CompletableFuture.completedFuture(List.of());
+    private final Rejoin comeback;
+    private final MajorityFinder others;
+    private final CompletableFuture<RestartReason> leftBehind = new CompletableFuture<>();
+    private volatile CompletableFuture<List<MajorityReport>> asked = CompletableFuture.completedFuture(List.of());
     private volatile @Nullable Worker worker;
     /** Null until the node is up. */
     private volatile @Nullable ForceBootReport report;
@@ -79,12 +79,12 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
             FoundMessages found,
             Roster atStart,
             MetadataSettings settings,
-            OtherSide others) {
+            MajorityFinder others) {
         this.store = store;
         this.found = found;
         this.atStart = atStart;
         this.folder = settings.folder();
-        this.comeback = new Comeback(settings);
+        this.comeback = new Rejoin(settings);
         this.others = others;
     }
 
@@ -105,17 +105,17 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
     }
 
     /** Completes when the broker must be closed and started again. */
-    public CompletableFuture<Setback> leftBehind() {
+    public CompletableFuture<RestartReason> leftBehind() {
         return leftBehind;
     }
 
-    /** See {@link OtherSide#answer}. */
-    public Standing standing(NodeName asking) throws IOException {
-        return OtherSide.answer(store, atStart, folder, asking, isSettled);
+    /** See {@link MajorityFinder#answer}. */
+    public MajorityReport standing(NodeName asking) throws IOException {
+        return MajorityFinder.answer(store, atStart, folder, asking, isSettled);
     }
 
     /** Starts the replicas of a node that has caught up. On the thread of the start. */
-    public void bringUp(Departure.Start sortOut, Departure.Start nodeUp, CompletableFuture<?> aborted)
+    public void bringUp(ClusterLeave.Start sortOut, ClusterLeave.Start nodeUp, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
         if (!settle()) {
             throw new ExecutionException("another node went on without it after a force_boot. Start it first", null);
@@ -157,12 +157,12 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
         return LOOK_NANOS;
     }
 
-    private List<Standing> ask(Set<NodeName> except, Predicate<Standing> isEnough) {
+    private List<MajorityReport> ask(Set<NodeName> except, Predicate<MajorityReport> isEnough) {
         List<MemberAddress> members = new ArrayList<>(atStart.members());
         if (report != null) {
             members.addAll(store.cluster().addresses().values());
         }
-        CompletableFuture<List<Standing>> answers =
+        CompletableFuture<List<MajorityReport>> answers =
                 others.ask(new Roster(atStart.clusterId(), members), except, isEnough);
         asked = answers;
         return answers.join();
@@ -184,15 +184,15 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
             return;
         }
         int own = comeback.generation();
-        Predicate<Standing> isOwnSide = each -> each.generation() == own && each.isSettled();
-        List<Standing> serving = ask(Set.of(), isOwnSide);
+        Predicate<MajorityReport> isOwnSide = each -> each.generation() == own && each.isSettled();
+        List<MajorityReport> serving = ask(Set.of(), isOwnSide);
         if (serving.stream().noneMatch(isOwnSide)) {
             serving.stream()
                     .filter(each -> each.generation() > own)
-                    .max(Comparator.comparingInt(Standing::generation)
+                    .max(Comparator.comparingInt(MajorityReport::generation)
                             .thenComparingInt(each -> each.formerCopies().size()))
                     // A node that was up learns it again at its next start, when it has counted its messages anew.
-                    .ifPresent(survivor -> leftBehind.complete(new Setback(
+                    .ifPresent(survivor -> leftBehind.complete(new RestartReason(
                             survivor.node() + " went on without this node after a force_boot",
                             report == null ? survivor : null,
                             false)));
@@ -203,7 +203,7 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
         if (store.cluster().generation() == 0) {
             return;
         }
-        for (Standing each : ask(store.voters(), answer -> false)) {
+        for (MajorityReport each : ask(store.voters(), answer -> false)) {
             if (each.generation() < store.cluster().generation() && !each.isSettled() && report != null) {
                 continue; // it is about to find this node, and to return
             }

@@ -7,8 +7,8 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.ForceBootReport.Fate;
 import io.leveret.node.cluster.metadata.ForceBootReport.Line;
+import io.leveret.node.cluster.metadata.MajorityReport.Copy;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.metadata.Standing.Copy;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.replication.FoundMessages;
@@ -51,7 +51,8 @@ final class ForcedStart {
      *
      * @param nodeUp returns when the metadata has this node as up
      */
-    void run(Departure.Start nodeUp, FoundMessages found) throws IOException, InterruptedException, ExecutionException {
+    void run(ClusterLeave.Start nodeUp, FoundMessages found)
+            throws IOException, InterruptedException, ExecutionException {
         Optional<List<NodeName>> forgotten = ForceBoot.ordered(folder);
         if (forgotten.isEmpty()) {
             nodeUp.run();

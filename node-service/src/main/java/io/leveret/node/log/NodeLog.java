@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
-import io.leveret.node.runtime.Recent;
+import io.leveret.node.runtime.RecentItems;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class NodeLog {
     /** About 5,000 lines. */
     private static final int KEPT_CHARACTERS = 1 << 20;
 
-    private static final Recent<String> LINES = new Recent<>(KEPT_CHARACTERS, String::length);
+    private static final RecentItems<String> LINES = new RecentItems<>(KEPT_CHARACTERS, String::length);
 
     private NodeLog() {}
 
@@ -92,7 +92,7 @@ public final class NodeLog {
     }
 
     /** The last lines, without their line breaks. */
-    public static Recent<String> lines() {
+    public static RecentItems<String> lines() {
         return LINES;
     }
 

@@ -66,7 +66,7 @@ final class ChannelReports {
         ChannelStatistics.Counters counters = channel.counters();
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         String id = channel.name();
-        rates.note(id, Past.UNACKED, channel.unacked());
+        rates.note(id, MetricHistory.UNACKED, channel.unacked());
         rates.note(id, "messages_unconfirmed", channel.unconfirmed());
         if (counters.published() > 0) {
             rates.count(counts, id, Counter.PUBLISH, counters.published());

@@ -34,7 +34,7 @@ final class ExchangeReports {
                         PublishCounts::plus);
             }
         }
-        rates.note(Past.EXCHANGES, Past.EXCHANGES, sums.size());
+        rates.note(MetricHistory.EXCHANGES, MetricHistory.EXCHANGES, sums.size());
         return sums.entrySet().stream()
                 .map(entry -> report(entry.getKey(), entry.getValue()))
                 .toList();

@@ -99,7 +99,7 @@ public final class LocalFigures {
      *
      * @param vhost counts only for a queue and an exchange
      */
-    public Past past(PastView.Kind kind, String vhost, String name, Window window) {
+    public MetricHistory past(PastView.Kind kind, String vhost, String name, Window window) {
         String object = switch (kind) {
             case QUEUE -> QueueReports.id(QueueName.of(vhost, name));
             case EXCHANGE -> ExchangeReports.id(ExchangeName.of(vhost, name));

@@ -74,8 +74,8 @@ final class Rates {
     }
 
     /** The earlier values of one object. */
-    Past past(PastView.Kind kind, String object, Window window) {
-        return new Past(readings, kind, object, window);
+    MetricHistory past(PastView.Kind kind, String object, Window window) {
+        return new MetricHistory(readings, kind, object, window);
     }
 
     /** The average of the last readings of a figure between 0 and 1. */

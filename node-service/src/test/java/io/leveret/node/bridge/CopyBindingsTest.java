@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class CopyBindingsTest {
-    private static final Place.Copy PLACE =
-            new Place.Copy("events", new ExchangeName(new VhostName("/"), "events"), "q", Map.of("x-expires", 1), true);
+    private static final SourcePlace.Copy PLACE = new SourcePlace.Copy(
+            "events", new ExchangeName(new VhostName("/"), "events"), "q", Map.of("x-expires", 1), true);
 
     private final Upstream upstream = new Upstream();
     private final Set<String> keys = new TreeSet<>(Set.of("a", "b"));
@@ -53,7 +53,7 @@ class CopyBindingsTest {
         }
 
         @Override
-        public void declareIfMissing(Place.Queue queue) throws BridgeException {
+        public void declareIfMissing(SourcePlace.Queue queue) throws BridgeException {
             call();
             queues.putIfAbsent(queue.name(), queue.arguments());
         }

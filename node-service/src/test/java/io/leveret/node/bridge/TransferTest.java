@@ -18,7 +18,7 @@ class TransferTest {
 
     private final Transfer.Ends ends = new Transfer.Ends() {
         @Override
-        public void publish(long number, Taken message) {
+        public void publish(long number, SourceMessage message) {
             published.add(message.message());
             assertThat(number).isEqualTo(published.size());
         }
@@ -44,7 +44,7 @@ class TransferTest {
 
     private void take(Transfer transfer, long tag) {
         held.add(tag);
-        transfer.taken(new Taken(tag, message(tag), false));
+        transfer.taken(new SourceMessage(tag, message(tag), false));
     }
 
     /** A message leaves its source only when the target has it, in whatever order confirms come. */
@@ -54,7 +54,7 @@ class TransferTest {
             published.clear();
             held.clear();
             Random random = new Random(seed);
-            Transfer transfer = transfer(AckMode.ON_CONFIRM, From.FOREVER);
+            Transfer transfer = transfer(AckMode.ON_CONFIRM, SourceSettings.FOREVER);
             TreeSet<Long> unconfirmed = new TreeSet<>();
             long taken = 0;
             boolean isBlocked = false;
@@ -93,7 +93,7 @@ class TransferTest {
     @ParameterizedTest
     @EnumSource(names = {"ON_PUBLISH", "NO_ACK"})
     void otherModesDoNotWaitForConfirms(AckMode mode) {
-        Transfer transfer = transfer(mode, From.FOREVER);
+        Transfer transfer = transfer(mode, SourceSettings.FOREVER);
         take(transfer, 1);
         assertThat(held).isEmpty();
         transfer.blocked(true);

@@ -55,7 +55,7 @@ public final class AmqpServer implements AutoCloseable {
         this.clock = clock;
         this.faults = faults;
         long heapBytes = Runtime.getRuntime().maxMemory();
-        Intake intake = Intake.of(heapBytes, services.isCongested());
+        PublishBacklog intake = PublishBacklog.of(heapBytes, services.isCongested());
         this.registry = new ConnectionRegistry(
                 new Admission(
                         config.limits(),

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionRegistry {
     private final Admission admission;
-    private final Intake intake;
+    private final PublishBacklog intake;
     private final LargeBodies bodies;
     private final ClientTotals totals = new ClientTotals();
     private final Map<OpenConnection, ClientTotals.Share> shares = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ public final class ConnectionRegistry {
     private volatile @Nullable String maintenance;
     private volatile @Nullable String alarm;
 
-    ConnectionRegistry(Admission admission, Intake intake, LargeBodies bodies) {
+    ConnectionRegistry(Admission admission, PublishBacklog intake, LargeBodies bodies) {
         this.admission = admission;
         this.intake = intake;
         this.bodies = bodies;
@@ -118,7 +118,7 @@ public final class ConnectionRegistry {
         return admission;
     }
 
-    Intake intake() {
+    PublishBacklog intake() {
         return intake;
     }
 

@@ -28,13 +28,13 @@ final class LargeBodies {
     private static final int PART_OF_HEAP = 16;
 
     private final long bytesMax;
-    private final Intake intake;
+    private final PublishBacklog intake;
     private final SerialExecutor executor;
     private final ArrayDeque<Claim> waiting = new ArrayDeque<>();
     private long granted;
     private boolean isLooking;
 
-    LargeBodies(long bytesMax, Intake intake, SerialExecutor executor) {
+    LargeBodies(long bytesMax, PublishBacklog intake, SerialExecutor executor) {
         this.bytesMax = bytesMax;
         this.intake = intake;
         this.executor = executor;

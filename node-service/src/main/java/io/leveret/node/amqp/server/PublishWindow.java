@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The connection stops reading its socket when the window is full, and reads again when the window is half empty, so
  * that it does not stop and start with every answer. While the publishers of the whole node exceed their common bound
- * ({@link Intake}), a window with a single publish counts as full.
+ * ({@link PublishBacklog}), a window with a single publish counts as full.
  */
 final class PublishWindow {
     /** About 8 MiB of messages of 1 KB: more than an event loop hands over and a group commit writes at a time. */
@@ -21,12 +21,12 @@ final class PublishWindow {
      */
     static final long HELD_BYTES_MAX = 64L << 20;
 
-    private final Intake.Share share;
+    private final PublishBacklog.Share share;
     private int messages;
     private long bytes;
     private long held;
 
-    PublishWindow(Intake.Share share) {
+    PublishWindow(PublishBacklog.Share share) {
         this.share = share;
     }
 

@@ -1,8 +1,8 @@
 package io.leveret.node.bridge.federation;
 
 import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.SourceMessage;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.Taken;
 import io.leveret.node.broker.message.Message;
 import java.util.List;
 import java.util.Map;
@@ -22,19 +22,20 @@ final class ExchangeStamp implements Stamp {
     }
 
     @Override
-    public @Nullable Message on(Taken taken, long nowMillis) {
+    public @Nullable Message on(SourceMessage taken, long nowMillis) {
         Message message = taken.message();
-        List<?> way = Received.from(message);
+        List<?> way = ReceivedFromHeader.from(message);
         if (way.size() >= link.upstream().hopsMax() || way.stream().anyMatch(this::isHere)) {
             return null;
         }
-        Map<String, Object> entry = Received.entry(route.from(), taken.isRedelivered());
+        Map<String, Object> entry = ReceivedFromHeader.entry(route.from(), taken.isRedelivered());
         entry.put("exchange", link.remoteName());
         entry.put(VHOST, route.from().vhostName());
         if (!route.sourceCluster().isEmpty()) {
             entry.put(CLUSTER, route.sourceCluster());
         }
-        byte[] header = Received.add(message, entry, Map.of(), link.upstream().isTrustingUserIds());
+        byte[] header =
+                ReceivedFromHeader.add(message, entry, Map.of(), link.upstream().isTrustingUserIds());
         return new Message(link.name(), message.routingKey(), header, message.body(), message.isPersistent());
     }
 

@@ -7,11 +7,11 @@ import io.leveret.model.VhostName;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.From;
-import io.leveret.node.bridge.Place;
 import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.SourcePlace;
+import io.leveret.node.bridge.SourceSettings;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.To;
+import io.leveret.node.bridge.TargetSettings;
 import io.leveret.node.bridge.UpstreamBinding;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.List;
@@ -90,19 +90,20 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         @Override
-        public From from() {
-            Place copy = new Place.Copy(
+        public SourceSettings from() {
+            SourcePlace copy = new SourcePlace.Copy(
                     remoteName(),
                     new ExchangeName(vhost, name),
                     queue(),
                     upstream.queueArguments(),
                     upstream.isDeletingQueues());
-            return new From(upstream.addresses(), copy, Map.of(), upstream.prefetch(), From.FOREVER, false);
+            return new SourceSettings(
+                    upstream.addresses(), copy, Map.of(), upstream.prefetch(), SourceSettings.FOREVER, false);
         }
 
         @Override
-        public To to() {
-            return new To(here(vhost), null, name, Map.of(), false);
+        public TargetSettings to() {
+            return new TargetSettings(here(vhost), null, name, Map.of(), false);
         }
 
         @Override
@@ -135,14 +136,15 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         @Override
-        public From from() {
-            Place queue = new Place.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
-            return new From(upstream.addresses(), queue, LAST, upstream.prefetch(), From.FOREVER, true);
+        public SourceSettings from() {
+            SourcePlace queue = new SourcePlace.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
+            return new SourceSettings(
+                    upstream.addresses(), queue, LAST, upstream.prefetch(), SourceSettings.FOREVER, true);
         }
 
         @Override
-        public To to() {
-            return new To(here(vhost), name, null, Map.of(), upstream.isKeepingOrigin());
+        public TargetSettings to() {
+            return new TargetSettings(here(vhost), name, null, Map.of(), upstream.isKeepingOrigin());
         }
 
         @Override

@@ -1,8 +1,8 @@
 package io.leveret.node.bridge.federation;
 
 import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.SourceMessage;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.Taken;
 import io.leveret.node.broker.message.Message;
 import java.util.List;
 import java.util.Map;
@@ -18,17 +18,18 @@ final class QueueStamp implements Stamp {
     }
 
     @Override
-    public Message on(Taken taken, long nowMillis) {
+    public Message on(SourceMessage taken, long nowMillis) {
         Message message = taken.message();
-        Map<String, Object> entry = Received.entry(route.from(), taken.isRedelivered());
+        Map<String, Object> entry = ReceivedFromHeader.entry(route.from(), taken.isRedelivered());
         entry.put("queue", link.remoteName());
-        List<?> way = Received.from(message);
+        List<?> way = ReceivedFromHeader.from(message);
         entry.put("visit-count", 1L + way.stream().filter(this::isSame).count());
         boolean isKept = link.upstream().isKeepingOrigin();
         Map<String, Object> others = isKept
                 ? Map.of()
                 : Map.of("x-original-exchange", message.exchange(), "x-original-routing-key", message.routingKey());
-        byte[] header = Received.add(message, entry, others, link.upstream().isTrustingUserIds());
+        byte[] header =
+                ReceivedFromHeader.add(message, entry, others, link.upstream().isTrustingUserIds());
         return new Message(
                 isKept ? message.exchange() : "",
                 isKept ? message.routingKey() : link.name(),

@@ -6,11 +6,11 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.From;
-import io.leveret.node.bridge.Place;
 import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.SourcePlace;
+import io.leveret.node.bridge.SourceSettings;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.To;
+import io.leveret.node.bridge.TargetSettings;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,14 +55,14 @@ public record MigrationLink(QueueDefinition queue, List<BrokerAddress> there, bo
     }
 
     @Override
-    public From from() {
-        Place place = new Place.Existing(name().value(), queue.isAutoDelete());
-        return new From(isBack ? here() : there, place, LAST, PREFETCH, From.FOREVER, true);
+    public SourceSettings from() {
+        SourcePlace place = new SourcePlace.Existing(name().value(), queue.isAutoDelete());
+        return new SourceSettings(isBack ? here() : there, place, LAST, PREFETCH, SourceSettings.FOREVER, true);
     }
 
     @Override
-    public To to() {
-        return new To(isBack ? there : here(), name().value(), null, queue.arguments(), !isBack);
+    public TargetSettings to() {
+        return new TargetSettings(isBack ? there : here(), name().value(), null, queue.arguments(), !isBack);
     }
 
     @Override

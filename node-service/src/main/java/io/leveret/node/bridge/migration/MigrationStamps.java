@@ -1,7 +1,7 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.node.bridge.SourceMessage;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.Taken;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
@@ -21,7 +21,7 @@ final class MigrationStamps {
      * A message for a queue of this cluster keeps everything but the part of its TTL that has passed. AMQP does not tell
      * when a message came into its queue. The timestamp stands for it, if there is one.
      */
-    static Message here(Taken taken, long nowMillis) {
+    static Message here(SourceMessage taken, long nowMillis) {
         Message message = taken.message();
         MessageProperties known = MessageProperties.of(message);
         String expiration = known.expiration();

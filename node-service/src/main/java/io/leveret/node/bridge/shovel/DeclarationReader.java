@@ -3,7 +3,7 @@ package io.leveret.node.bridge.shovel;
 import io.leveret.model.ShortString;
 import io.leveret.node.bridge.Declarations;
 import io.leveret.node.bridge.NewExchange;
-import io.leveret.node.bridge.Place;
+import io.leveret.node.bridge.SourcePlace;
 import io.leveret.node.bridge.UpstreamBinding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +75,7 @@ final class DeclarationReader {
             }
             fields.remove("exclusive"); // it is in any case
         }
-        return new Declarations.OfQueue(new Place.Queue(name, flag("durable"), flag("auto_delete"), arguments()));
+        return new Declarations.OfQueue(new SourcePlace.Queue(name, flag("durable"), flag("auto_delete"), arguments()));
     }
 
     private UpstreamBinding binding() {

@@ -6,11 +6,11 @@ import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.Declarations;
-import io.leveret.node.bridge.From;
-import io.leveret.node.bridge.Place;
 import io.leveret.node.bridge.Route;
+import io.leveret.node.bridge.SourcePlace;
+import io.leveret.node.bridge.SourceSettings;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.To;
+import io.leveret.node.bridge.TargetSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,8 @@ public record ShovelDefinition(
         VhostName vhost,
         String name,
         @Nullable UserName creator,
-        From from,
-        To to,
+        SourceSettings from,
+        TargetSettings to,
         ShovelChanges changes,
         AckMode ackMode,
         int reconnectSeconds,
@@ -68,12 +68,12 @@ public record ShovelDefinition(
     /** The queue at the source; null when there is an exchange. */
     @Nullable
     String sourceQueue() {
-        return from.place() instanceof Place.Queue queue ? queue.name() : null;
+        return from.place() instanceof SourcePlace.Queue queue ? queue.name() : null;
     }
 
     /** The exchange at the source; null when there is a queue. */
-    Place.@Nullable Exchange sourceExchange() {
-        return from.place() instanceof Place.Exchange exchange ? exchange : null;
+    SourcePlace.@Nullable Exchange sourceExchange() {
+        return from.place() instanceof SourcePlace.Exchange exchange ? exchange : null;
     }
 
     @Override
@@ -111,7 +111,7 @@ public record ShovelDefinition(
         entry.put("src-uri", route.from().shown());
         entry.put("dest-uri", route.to().shown());
         putIfKnown(entry, "src-queue", sourceQueue());
-        Place.Exchange exchange = sourceExchange();
+        SourcePlace.Exchange exchange = sourceExchange();
         putIfKnown(entry, "src-exchange", exchange == null ? null : exchange.name());
         putIfKnown(entry, "src-exchange-key", exchange == null ? null : exchange.bindingKey());
         putIfKnown(entry, "dest-queue", to.queue());

@@ -7,9 +7,9 @@ import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
 import io.leveret.node.bridge.Declarations;
-import io.leveret.node.bridge.From;
-import io.leveret.node.bridge.Place;
-import io.leveret.node.bridge.To;
+import io.leveret.node.bridge.SourcePlace;
+import io.leveret.node.bridge.SourceSettings;
+import io.leveret.node.bridge.TargetSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class ShovelReader {
         protocol("src-protocol");
         protocol("dest-protocol");
         AckMode mode = ackMode();
-        To to = new To(
+        TargetSettings to = new TargetSettings(
                 addresses("dest-uri"), name("dest-queue"), name("dest-exchange"), object("dest-queue-args"), false);
         ShovelChanges changes = new ShovelChanges(
                 name("dest-exchange-key"),
@@ -134,8 +134,8 @@ public final class ShovelReader {
 
     private @Nullable ApiAddress definitions() {
         String given = text(DEFINITIONS);
-        if (given != null && !Place.COPIES.equals(values.get("src-queue"))) {
-            faults.add(DEFINITIONS + " needs the src-queue " + Place.COPIES);
+        if (given != null && !SourcePlace.COPIES.equals(values.get("src-queue"))) {
+            faults.add(DEFINITIONS + " needs the src-queue " + SourcePlace.COPIES);
         }
         try {
             return given == null ? null : new ApiAddress(given);
@@ -157,17 +157,17 @@ public final class ShovelReader {
         }
     }
 
-    private From from(AckMode mode) {
+    private SourceSettings from(AckMode mode) {
         long prefetch = number("src-prefetch-count", PREFETCH, 0, PREFETCH_MAX);
         String queue = name("src-queue");
         Map<String, Object> arguments = object("src-queue-args");
-        Place place = queue != null
-                ? new Place.Queue(queue, true, false, arguments)
-                : new Place.Exchange(
+        SourcePlace place = queue != null
+                ? new SourcePlace.Queue(queue, true, false, arguments)
+                : new SourcePlace.Exchange(
                         Objects.requireNonNullElse(name("src-exchange"), ""),
                         Objects.requireNonNullElse(name("src-exchange-key"), ""),
                         arguments);
-        return new From(
+        return new SourceSettings(
                 addresses("src-uri"),
                 place,
                 object("src-consumer-args"),
@@ -201,9 +201,9 @@ public final class ShovelReader {
     private long messagesMax(AckMode mode) {
         Object given = values.getOrDefault("src-delete-after", "never");
         if ("never".equals(given)) {
-            return From.FOREVER;
+            return SourceSettings.FOREVER;
         } else if ("queue-length".equals(given)) {
-            return From.QUEUE_LENGTH;
+            return SourceSettings.QUEUE_LENGTH;
         } else if (given instanceof Number number && isWhole(number) && number.longValue() >= 0) {
             if (mode == AckMode.NO_ACK) {
                 faults.add("src-delete-after cannot be a number when ack-mode is no-ack");
@@ -211,7 +211,7 @@ public final class ShovelReader {
             return number.longValue();
         }
         faults.add("src-delete-after must be never, queue-length or a number from 0, actually was " + given);
-        return From.FOREVER;
+        return SourceSettings.FOREVER;
     }
 
     private List<BrokerAddress> addresses(String key) {

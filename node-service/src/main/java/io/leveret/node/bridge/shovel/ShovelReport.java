@@ -4,7 +4,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.view.ShovelView;
 import io.leveret.node.bridge.BridgeProgress;
 import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.Place;
+import io.leveret.node.bridge.SourcePlace;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public final class ShovelReport {
         boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
         BrokerAddress from = progress.from();
         BrokerAddress to = progress.to();
-        Place.Exchange exchange = definition.sourceExchange();
+        SourcePlace.Exchange exchange = definition.sourceExchange();
         return new ShovelView(
                 node,
                 progress.since(),

@@ -1,9 +1,9 @@
 package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.ShortString;
+import io.leveret.node.bridge.SourceMessage;
 import io.leveret.node.bridge.Stamp;
-import io.leveret.node.bridge.Taken;
-import io.leveret.node.bridge.To;
+import io.leveret.node.bridge.TargetSettings;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
@@ -22,19 +22,19 @@ final class ShovelStamp implements Stamp {
     private static final String SHOVELLED_TIME = "x-shovelled-timestamp";
     private static final int PERSISTENT = 2;
 
-    private final To to;
+    private final TargetSettings to;
     private final ShovelChanges changes;
     private final @Nullable Map<String, Object> entry;
 
     /** @param entry tells of the shovel in the header {@code x-shovelled}; null: nothing does */
-    ShovelStamp(To to, ShovelChanges changes, @Nullable Map<String, Object> entry) {
+    ShovelStamp(TargetSettings to, ShovelChanges changes, @Nullable Map<String, Object> entry) {
         this.to = to;
         this.changes = changes;
         this.entry = entry;
     }
 
     @Override
-    public Message on(Taken delivery, long nowMillis) {
+    public Message on(SourceMessage delivery, long nowMillis) {
         Message taken = delivery.message();
         String exchange = to.queue() != null ? "" : to.exchange() == null ? taken.exchange() : to.exchange();
         String key = to.queue() != null

@@ -5,7 +5,7 @@ import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.runtime.NodeClock;
-import io.leveret.node.runtime.Recent;
+import io.leveret.node.runtime.RecentItems;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,7 @@ public final class BrokerEvents {
     private final Definitions definitions;
     private final NodeClock clock;
     private final Consumer<Message> publisher;
-    private final Recent<Message> recent = new Recent<>(KEPT_BYTES, Message::memoryBytes);
+    private final RecentItems<Message> recent = new RecentItems<>(KEPT_BYTES, Message::memoryBytes);
     private volatile long watchEndNanos;
 
     /** @param publisher gets the messages, and must not block */
@@ -36,7 +36,7 @@ public final class BrokerEvents {
     }
 
     /** The events of this node. They are collected for 30 seconds after each call, so a reader that dies leaves no work. */
-    public Recent<Message> watch() {
+    public RecentItems<Message> watch() {
         watchEndNanos = clock.nanoTime() + WATCH_NANOS;
         return recent;
     }

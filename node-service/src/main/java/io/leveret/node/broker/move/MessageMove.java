@@ -2,7 +2,7 @@ package io.leveret.node.broker.move;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.view.MoveView;
-import io.leveret.node.broker.move.Taker.Delivery;
+import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.runtime.SerialExecutor;
@@ -37,10 +37,10 @@ final class MessageMove {
     private final QueueHandle source;
     private final Sender sender;
     private final Confirms confirms;
-    private final Tally tally;
+    private final MoveCounters tally;
     private final Supplier<@Nullable String> alarm;
     private final SerialExecutor executor;
-    private Taker taker;
+    private MoveSource taker;
     private boolean isCancelled;
 
     /** @param alarm why publishers are blocked; null while they are not */
@@ -48,7 +48,7 @@ final class MessageMove {
             QueueHandle source,
             Destinations destinations,
             Confirms confirms,
-            Tally tally,
+            MoveCounters tally,
             Supplier<@Nullable String> alarm) {
         this.source = source;
         this.sender = new Sender(destinations, confirms);
@@ -56,7 +56,7 @@ final class MessageMove {
         this.tally = tally;
         this.alarm = alarm;
         this.executor = confirms.executor();
-        this.taker = new Taker(source, executor);
+        this.taker = new MoveSource(source, executor);
     }
 
     /** Any thread. */
@@ -96,7 +96,7 @@ final class MessageMove {
         } else if (blocked != null) {
             executor.schedule(this::next, ALARM_CHECK_NANOS);
         } else if (taker.isLeaderGone()) {
-            taker = new Taker(source, executor);
+            taker = new MoveSource(source, executor);
             tally.forgetKept();
             open();
         } else {

@@ -64,7 +64,7 @@ public final class MessageMoves {
                 source,
                 new Destinations(vhost, source.name(), request, definitions, clock),
                 new Confirms(loop, serials.getAndIncrement()),
-                new Tally(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
+                new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
                 alarm);
         moves.add(move);
         move.start();

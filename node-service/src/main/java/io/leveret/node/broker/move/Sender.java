@@ -2,7 +2,7 @@ package io.leveret.node.broker.move;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.move.Destinations.Way;
-import io.leveret.node.broker.move.Taker.Delivery;
+import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.vhost;
 
-import static io.leveret.node.broker.vhost.Agreement.refused;
+import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.ShortString;
@@ -28,9 +28,9 @@ final class ExchangeDeclarations {
 
     private final Definitions definitions;
     private final QueueDirectory queues;
-    private final Agreement agreement;
+    private final DefinitionSubmitter agreement;
 
-    ExchangeDeclarations(Definitions definitions, QueueDirectory queues, Agreement agreement) {
+    ExchangeDeclarations(Definitions definitions, QueueDirectory queues, DefinitionSubmitter agreement) {
         this.definitions = definitions;
         this.queues = queues;
         this.agreement = agreement;
@@ -89,17 +89,17 @@ final class ExchangeDeclarations {
                 .exceptionallyCompose(fault -> agreement
                         .on(new DefinitionChange.DeleteQueue(queue.name()))
                         .handle((outcome, refusal) -> null)
-                        .thenCompose(nothing -> Agreement.failed(Agreement.asRefusal(fault))));
+                        .thenCompose(nothing -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault))));
     }
 
     /** Compares a declaration with the exchange that exists, and never creates one. */
     private CompletionStage<Void> compare(ExchangeDefinition asked, RuntimeException ifNew) {
         return inspect(asked.name())
-                .exceptionallyCompose(fault -> Agreement.failed(isNotFound(fault) ? ifNew : fault))
+                .exceptionallyCompose(fault -> DefinitionSubmitter.failed(isNotFound(fault) ? ifNew : fault))
                 .thenCompose(nothing -> {
                     ExchangeDefinition current = definitions.image().exchange(asked.name());
                     if (current == null) {
-                        return Agreement.failed(ifNew); // deleted since
+                        return DefinitionSubmitter.failed(ifNew); // deleted since
                     }
                     String difference = Equivalence.difference(current, asked);
                     return difference == null ? done() : refused(BrokerException.Kind.PRECONDITION_FAILED, difference);
@@ -129,7 +129,7 @@ final class ExchangeDeclarations {
         return definitions
                 .upToDate()
                 .thenCompose(image -> image.exchange(name) != null ? done() : noExchange(name))
-                .exceptionallyCompose(fault -> Agreement.failed(Agreement.asRefusal(fault)));
+                .exceptionallyCompose(fault -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     CompletionStage<Void> delete(ExchangeName name, boolean isIfUnused) {
@@ -152,7 +152,7 @@ final class ExchangeDeclarations {
             // This node may be behind. After it has caught up, the arguments of the binding can be checked, too.
             return definitions
                     .upToDate()
-                    .exceptionallyCompose(error -> Agreement.failed(Agreement.asRefusal(error)))
+                    .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(error)))
                     .thenCompose(now ->
                             now.exchange(binding.source()) == null ? noExchange(binding.source()) : bind(binding));
         }
@@ -172,12 +172,12 @@ final class ExchangeDeclarations {
     /** Deleting something that does not exist succeeds. */
     private static CompletionStage<Void> unlessMissing(CompletionStage<?> stage) {
         return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(fault -> {
-            return isNotFound(fault) ? done() : Agreement.failed(Agreement.asRefusal(fault));
+            return isNotFound(fault) ? done() : DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault));
         });
     }
 
     private static boolean isNotFound(Throwable fault) {
-        return Agreement.asRefusal(fault) instanceof BrokerException refusal
+        return DefinitionSubmitter.asRefusal(fault) instanceof BrokerException refusal
                 && refusal.kind() == BrokerException.Kind.NOT_FOUND;
     }
 

@@ -1,7 +1,7 @@
 package io.leveret.node.broker.vhost;
 
-import static io.leveret.node.broker.vhost.Agreement.failed;
-import static io.leveret.node.broker.vhost.Agreement.refused;
+import static io.leveret.node.broker.vhost.DefinitionSubmitter.failed;
+import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -45,10 +45,11 @@ final class QueueDeclarations {
 
     private final VhostName vhost;
     private final VhostServices services;
-    private final Agreement agreement;
+    private final DefinitionSubmitter agreement;
     private final ExclusiveQueues exclusive;
 
-    QueueDeclarations(VhostName vhost, VhostServices services, Agreement agreement, ExclusiveQueues exclusive) {
+    QueueDeclarations(
+            VhostName vhost, VhostServices services, DefinitionSubmitter agreement, ExclusiveQueues exclusive) {
         this.vhost = vhost;
         this.services = services;
         this.agreement = agreement;
@@ -81,7 +82,7 @@ final class QueueDeclarations {
         return declareOnce(asked, owner)
                 .exceptionallyCompose(fault -> left > 1 && isNotFound(fault) && !isKnown(asked)
                         ? declare(asked, owner, left - 1)
-                        : failed(Agreement.asRefusal(fault)));
+                        : failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     private boolean isKnown(QueueDeclaration asked) {
@@ -175,7 +176,7 @@ final class QueueDeclarations {
         return counted(name)
                 .handle((there, fault) ->
                         fault != null && services.definitions().image().queue(name) == null
-                                ? Agreement.<DeclaredQueue>failed(Agreement.asRefusal(fault))
+                                ? DefinitionSubmitter.<DeclaredQueue>failed(DefinitionSubmitter.asRefusal(fault))
                                 : refusal)
                 .thenCompose(answer -> answer);
     }
@@ -184,7 +185,7 @@ final class QueueDeclarations {
         return open(name, owner)
                 .thenCompose(QueueHandle::counts)
                 .thenApply(counts -> new DeclaredQueue(name, counts))
-                .exceptionallyCompose(fault -> failed(Agreement.asRefusal(fault)));
+                .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     private CompletionStage<DeclaredQueue> counted(QueueName name) {
@@ -195,7 +196,7 @@ final class QueueDeclarations {
         QueueHandle handle = services.queues().find(name);
         return handle == null
                 ? noQueue(name)
-                : handle.counts().exceptionallyCompose(fault -> failed(Agreement.asRefusal(fault)));
+                : handle.counts().exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     CompletionStage<Long> delete(QueueName name, boolean isIfUnused, boolean isIfEmpty, String owner) {
@@ -225,8 +226,9 @@ final class QueueDeclarations {
                     exclusive.deleted(owner, name);
                     return counts.ready();
                 })
-                .exceptionallyCompose(fault ->
-                        isNotFound(fault) ? CompletableFuture.completedFuture(0L) : failed(Agreement.asRefusal(fault)));
+                .exceptionallyCompose(fault -> isNotFound(fault)
+                        ? CompletableFuture.completedFuture(0L)
+                        : failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     /** A queue without a leader can be deleted, but not on conditions. */
@@ -239,7 +241,7 @@ final class QueueDeclarations {
         }
         return counts.exceptionallyCompose(fault -> {
             if (!isNotFound(fault)) {
-                return failed(Agreement.asRefusal(fault));
+                return failed(DefinitionSubmitter.asRefusal(fault));
             }
             return isConditional
                     ? refused(
@@ -287,7 +289,7 @@ final class QueueDeclarations {
     }
 
     private CompletableFuture<?> deleteOrphan(QueueName name, String owner) {
-        Agreement itself = new Agreement(services.definitions(), Definitions.BY_ITSELF);
+        DefinitionSubmitter itself = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
         // A declare whose answer never came may still have been agreed: look at what is agreed now.
         return services.definitions()
                 .upToDate()
@@ -311,11 +313,14 @@ final class QueueDeclarations {
         DefinitionsImage image = services.definitions().image();
         return image.queue(name) != null
                 ? CompletableFuture.completedFuture(image)
-                : services.definitions().upToDate().exceptionallyCompose(fault -> failed(Agreement.asRefusal(fault)));
+                : services.definitions()
+                        .upToDate()
+                        .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     private static boolean isNotFound(Throwable fault) {
-        return Agreement.asRefusal(fault) instanceof BrokerException refusal && refusal.kind() == Kind.NOT_FOUND;
+        return DefinitionSubmitter.asRefusal(fault) instanceof BrokerException refusal
+                && refusal.kind() == Kind.NOT_FOUND;
     }
 
     private static boolean isLocked(DefinitionsImage image, QueueName name, String owner) {

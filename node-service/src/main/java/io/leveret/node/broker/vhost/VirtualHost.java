@@ -51,7 +51,7 @@ public final class VirtualHost {
      *
      * @param declares counts the declarations of queues
      */
-    VirtualHost(VhostName name, VhostServices services, LongAdder declares, Notices notices) {
+    VirtualHost(VhostName name, VhostServices services, LongAdder declares, InternalPublisher notices) {
         this.name = name;
         this.services = services;
         this.declares = declares;
@@ -60,7 +60,7 @@ public final class VirtualHost {
         this.firehose =
                 new Firehose(name, services.definitions(), message -> notices.publish(this::routeInside, message));
         this.exclusive = new ExclusiveQueues();
-        Agreement agreement = new Agreement(services.definitions(), Definitions.BY_ITSELF);
+        DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
         this.queues = new QueueDeclarations(name, services, agreement, exclusive);
         this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), agreement);
     }
@@ -73,7 +73,7 @@ public final class VirtualHost {
         this.policies = same.policies;
         this.firehose = same.firehose;
         this.exclusive = same.exclusive;
-        Agreement agreement = new Agreement(services.definitions(), author);
+        DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), author);
         this.queues = new QueueDeclarations(name, services, agreement, exclusive);
         this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), agreement);
     }
@@ -166,7 +166,7 @@ public final class VirtualHost {
     public CompletionStage<Long> purge(String queue, String owner) {
         return openQueue(queue, owner)
                 .thenCompose(QueueHandle::purge)
-                .exceptionallyCompose(fault -> Agreement.failed(Agreement.asRefusal(fault)));
+                .exceptionallyCompose(fault -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     /** Finds a queue for a consumer or for basic.get. */

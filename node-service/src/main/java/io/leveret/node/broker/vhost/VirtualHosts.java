@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 public final class VirtualHosts {
     private final VhostServices services;
     private final LongAdder declares = new LongAdder();
-    private final Notices notices;
-    private final Notices events;
+    private final InternalPublisher notices;
+    private final InternalPublisher events;
     private final ConcurrentMap<VhostName, VirtualHost> known = new ConcurrentHashMap<>();
 
     public VirtualHosts(VhostServices services) {
         this.services = services;
-        this.notices = new Notices(PublisherKind.TRACES, services.timers());
-        this.events = new Notices(PublisherKind.EVENTS, services.timers());
+        this.notices = new InternalPublisher(PublisherKind.TRACES, services.timers());
+        this.events = new InternalPublisher(PublisherKind.EVENTS, services.timers());
     }
 
     /** How often clients of this node have declared a queue, whether it was there or not. */

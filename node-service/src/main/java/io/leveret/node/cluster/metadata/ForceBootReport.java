@@ -42,7 +42,7 @@ public record ForceBootReport(List<Line> lines) {
      * @param held the messages that this node had on its disk
      * @param cameBack those of them that it has given to the queue
      */
-    public record Line(Standing.Copy queue, Fate fate, long held, long cameBack) {
+    public record Line(MajorityReport.Copy queue, Fate fate, long held, long cameBack) {
         /** No node knows which of its messages were delivered, so each that came back may have been. */
         public long mayComeTwice() {
             return cameBack;
@@ -77,8 +77,8 @@ public record ForceBootReport(List<Line> lines) {
                     throw CodecException.unknown("version", version);
                 }
                 for (int left = in.getCount(); left > 0; left--) {
-                    Standing.Copy queue =
-                            new Standing.Copy(in.getShortText(), in.getShortText(), in.getVar(), in.getVar());
+                    MajorityReport.Copy queue =
+                            new MajorityReport.Copy(in.getShortText(), in.getShortText(), in.getVar(), in.getVar());
                     lines.add(new Line(queue, in.getConstant(Fate.values()), in.getVar(), in.getVar()));
                 }
             }

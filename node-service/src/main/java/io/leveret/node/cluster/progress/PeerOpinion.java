@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param isMember of the node that asks, as {@code isVoter}. Both count only in the state {@code SERVING}
  */
 public record PeerOpinion(
-        @Nullable String clusterId, int generation, State state, Mark seen, boolean isMember, boolean isVoter) {
+        @Nullable String clusterId, int generation, State state, ProgressMark seen, boolean isMember, boolean isVoter) {
 
     /** How much the node that answers can tell. */
     public enum State {
@@ -26,6 +26,6 @@ public record PeerOpinion(
 
     /** In place of the answer of a node that cannot give one, such as a node of 0.3.0. */
     public static PeerOpinion none(String clusterId) {
-        return new PeerOpinion(clusterId, -1, State.WAITING, Mark.NONE, false, false);
+        return new PeerOpinion(clusterId, -1, State.WAITING, ProgressMark.NONE, false, false);
     }
 }

@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
  *
  * @param unconfirmed entries of the metadata log that this node has applied, and has not yet compared with a majority
  */
-public record Progress(Mark own, Map<NodeName, Mark> peers, List<AppliedEntry> unconfirmed) {
+public record Progress(ProgressMark own, Map<NodeName, ProgressMark> peers, List<AppliedEntry> unconfirmed) {
     private static final Logger LOG = LoggerFactory.getLogger(Progress.class);
 
     private static final int VERSION = 1;
-    private static final Progress NONE = new Progress(Mark.NONE, Map.of(), List.of());
+    private static final Progress NONE = new Progress(ProgressMark.NONE, Map.of(), List.of());
 
     private static AtomicFile file(Path data) {
         return new AtomicFile(MetadataFolder.in(data).resolve("progress"));
@@ -52,10 +52,10 @@ public record Progress(Mark own, Map<NodeName, Mark> peers, List<AppliedEntry> u
         if (version != VERSION) {
             throw CodecException.unknown("version", version);
         }
-        Mark own = Mark.read(in);
-        Map<NodeName, Mark> peers = new HashMap<>();
+        ProgressMark own = ProgressMark.read(in);
+        Map<NodeName, ProgressMark> peers = new HashMap<>();
         for (int left = in.getCount(); left > 0; left--) {
-            peers.put(new NodeName(in.getText()), Mark.read(in));
+            peers.put(new NodeName(in.getText()), ProgressMark.read(in));
         }
         return new Progress(own, Map.copyOf(peers), entries(in));
     }
@@ -87,7 +87,7 @@ public record Progress(Mark own, Map<NodeName, Mark> peers, List<AppliedEntry> u
     }
 
     /** The mark of a folder that was last used in this boot. Release 0.3.0 raises the boot and leaves this file alone. */
-    public Mark ownIn(long boot) {
-        return own.boot() == boot ? own : new Mark(boot, 0);
+    public ProgressMark ownIn(long boot) {
+        return own.boot() == boot ? own : new ProgressMark(boot, 0);
     }
 }

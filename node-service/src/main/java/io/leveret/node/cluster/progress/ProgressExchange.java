@@ -68,11 +68,11 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private volatile Progress stored;
     private volatile boolean isUrgent = true;
 
-    private final Comparison comparison = new Comparison();
-    private final Map<NodeName, Mark> peers;
+    private final HistoryComparison comparison = new HistoryComparison();
+    private final Map<NodeName, ProgressMark> peers;
     private final List<AppliedEntry> unconfirmed;
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
-    private Mark own;
+    private ProgressMark own;
     private long markedPosition;
     private long markedIndex;
     private long sampledIndex = -1;
@@ -106,7 +106,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         stored = Progress.read(data);
         peers = new HashMap<>(stored.peers());
         unconfirmed = new ArrayList<>(stored.unconfirmed());
-        own = new Mark(store.boot(), 0);
+        own = new ProgressMark(store.boot(), 0);
         roundAt = clock.nanoTime() - CALM_NANOS;
         save();
         requests = PeerRequests.register(transport, PeerServiceId.PROGRESS, executor, this::asked);
@@ -227,7 +227,9 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             ended(
                     entries,
                     served,
-                    !isEnabled || !store.voters().isEmpty() ? Comparison.Verdict.CONFIRMED : Comparison.Verdict.OPEN);
+                    !isEnabled || !store.voters().isEmpty()
+                            ? HistoryComparison.Verdict.CONFIRMED
+                            : HistoryComparison.Verdict.OPEN);
             return;
         }
         RecordWriter question = new RecordWriter();
@@ -247,24 +249,25 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private void answered(NodeName peer, PeerAnswer answer) {
         if (answer instanceof PeerAnswer.Answered answered) {
             RecordReader in = reader(answered.payload());
-            peers.put(peer, Mark.read(in));
+            peers.put(peer, ProgressMark.read(in));
             comparison.answered(peer, in.getConstant(AppliedEntry.Match.values()));
         }
     }
 
     private void ended(
-            List<AppliedEntry> entries, List<CompletableFuture<Boolean>> served, Comparison.Verdict verdict) {
+            List<AppliedEntry> entries, List<CompletableFuture<Boolean>> served, HistoryComparison.Verdict verdict) {
         isAsking = false;
-        if (verdict == Comparison.Verdict.CONFIRMED) {
+        if (verdict == HistoryComparison.Verdict.CONFIRMED) {
             // The last one stays: the majority of today may be gone tomorrow.
             unconfirmed.removeAll(entries.subList(0, Math.max(0, entries.size() - 1)));
             confirmed.complete(true);
-        } else if (verdict == Comparison.Verdict.OUTVOTED) {
+        } else if (verdict == HistoryComparison.Verdict.OUTVOTED) {
             outvoted.complete(comparison.contradicting());
         } else {
             isUrgent = true;
         }
-        if (verdict != Comparison.Verdict.OPEN && isDisputed != (verdict != Comparison.Verdict.CONFIRMED)) {
+        if (verdict != HistoryComparison.Verdict.OPEN
+                && isDisputed != (verdict != HistoryComparison.Verdict.CONFIRMED)) {
             isDisputed = !isDisputed;
             store.suspend(isDisputed);
             if (isDisputed) {
@@ -301,7 +304,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             if (isLast || markedPosition != journalPosition.getAsLong() || markedIndex != sampledIndex) {
                 markedPosition = journalPosition.getAsLong();
                 markedIndex = sampledIndex;
-                own = new Mark(own.boot(), own.count() + 1);
+                own = new ProgressMark(own.boot(), own.count() + 1);
                 trySave();
             }
             RecordWriter out = new RecordWriter();

@@ -32,7 +32,7 @@ public final class BootCheck {
         }
         boolean isReturn = hadLog || known.storeId().equals(identity.storeId());
         if (isReturn) {
-            new Comeback(settings).noteReturn();
+            new Rejoin(settings).noteReturn();
         }
         identity.raisedAbove(known.boot());
         throw new BootTooLowException(

@@ -6,7 +6,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.ImageBytes;
-import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets one surviving node continue without a majority. Commands that only other nodes had are lost. So the cluster gets
  * a new generation, which is part of all new ids and of the name of the Raft group. The other nodes return by
- * {@link Comeback}. This works on the files of a closed store:
+ * {@link Rejoin}. This works on the files of a closed store:
  *
  * <pre>
  * generation raised -> voters of the old group: this node alone -> folder of the old group renamed to the new one
@@ -55,7 +55,7 @@ public final class ForceBoot {
      */
     public static void prepare(MetadataSettings settings, Set<NodeName> forgotten) throws IOException {
         finish(settings);
-        new Comeback(settings).undo();
+        new Rejoin(settings).undo();
         int generation = GenerationFile.read(settings.folder());
         if (!FileTree.exists(configuration(GroupFormation.groupFolder(settings, generation)))) {
             throw new IOException("this node has no metadata to continue with");
@@ -72,7 +72,7 @@ public final class ForceBoot {
 
     /** The metadata that a forced start would begin with, without the nodes that it is to forget. */
     public static ClusterImage preview(MetadataSettings settings) throws IOException {
-        ClusterImage image = StoredLog.image(new Comeback(settings).log());
+        ClusterImage image = StoredLog.image(new Rejoin(settings).log());
         for (NodeName each : ordered(settings.folder()).orElse(List.of())) {
             ClusterNode node = image.node(each);
             if (node != null) {
@@ -117,11 +117,11 @@ public final class ForceBoot {
     }
 
     /** The replicas that another node had at the forced starts of this one. */
-    public static List<Standing.Copy> formerCopies(Path folder, NodeName node) throws IOException {
-        Set<Standing.Copy> copies = new LinkedHashSet<>();
+    public static List<MajorityReport.Copy> formerCopies(Path folder, NodeName node) throws IOException {
+        Set<MajorityReport.Copy> copies = new LinkedHashSet<>();
         for (Path each : FileTree.list(folder.resolve(IMAGES))) {
             if (each.toString().endsWith(".image")) {
-                copies.addAll(Standing.Copy.on(node, read(each)));
+                copies.addAll(MajorityReport.Copy.on(node, read(each)));
             }
         }
         return List.copyOf(copies);

@@ -89,7 +89,7 @@ public final class MetadataFolder {
 
     /** Whether the node has given up its log and waits for that of its cluster. Its journal still has its messages. */
     public static boolean awaitsLog(Path folder) throws IOException {
-        return !hasLog(folder) && (GroupFormation.isLost(folder) || FileTree.exists(Comeback.formerLog(folder)));
+        return !hasLog(folder) && (GroupFormation.isLost(folder) || FileTree.exists(Rejoin.formerLog(folder)));
     }
 
     /** Makes the next start of a store without data wait for a cluster that exists, and never form one. */

@@ -6,7 +6,6 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
 import io.leveret.node.broker.message.RunSet;
-import io.leveret.node.broker.queue.Arrivals;
 import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.LeaderSubscription;
@@ -15,6 +14,7 @@ import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.QueueEnd;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLeader;
+import io.leveret.node.broker.queue.RecentMessages;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.replication.core.ChannelKey;
@@ -56,7 +56,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final ReplicaDisk disk;
     private final LeaderCore core;
     private final QueueLeader queue;
-    private final Arrivals arrivals;
+    private final RecentMessages arrivals;
     private final Restores restores;
     private final MirrorWindows windows;
     private final MirrorStreams streams;
@@ -97,7 +97,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                         replica.name(),
                         new DeadLetterSource(replica.incarnation(), placement.epoch()),
                         replica.executor());
-        this.arrivals = new Arrivals(core, replica.executor());
+        this.arrivals = new RecentMessages(core, replica.executor());
         this.queue = new QueueLeader(
                 new QueueLeader.Dependencies(
                         replica.executor(),
@@ -129,7 +129,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         return core.epoch();
     }
 
-    Arrivals arrivals() {
+    RecentMessages arrivals() {
         return arrivals;
     }
 

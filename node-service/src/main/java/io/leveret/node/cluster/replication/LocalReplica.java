@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * MIRROR ──this node leads a new epoch──► LEADER ──another epoch──► MIRROR
- *    └────────── a task of the queue failed ──────────► out of service, until its {@link Outage} is over
+ *    └────────── a task of the queue failed ──────────► out of service, until its {@link ReplicaRebuild} is over
  *    └────── queue deleted · replica removed or of another generation ──────► CLOSED, its journal stream is dropped
  * </pre>
  *
@@ -35,7 +35,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     private final ReplicaLoop loop;
     private final NextLeader nextLeader;
-    private final Outage outage;
+    private final ReplicaRebuild outage;
 
     /** After a fault the state is another one. A thread that still sees the former parts finds the same name. */
     private ReplicaParts parts;
@@ -84,7 +84,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 new BatchEnd(executor, this::endOfBatch));
         this.bodies = new BodyTrim(parts, policy);
         this.nextLeader = new NextLeader(content.incarnation(), context, peers);
-        this.outage = new Outage(content.name(), content.incarnation(), content.generation(), context, peers);
+        this.outage = new ReplicaRebuild(content.name(), content.incarnation(), content.generation(), context, peers);
         if (!content.isRecovered()) {
             executor.execute(disk::begin);
         }

@@ -76,7 +76,7 @@ public final class LocalReplicas {
     /** From {@link #recover} until the replicas are open. */
     private @Nullable StoredReplicas stored;
     /** Set by {@link #sortOut}. */
-    private @Nullable Arrival arrival;
+    private @Nullable ReplicasAtStart arrival;
 
     private boolean isServing;
     private boolean isStopping;
@@ -144,10 +144,10 @@ public final class LocalReplicas {
         return read.report();
     }
 
-    /** See {@link Arrival#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */
+    /** See {@link ReplicasAtStart#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */
     public void sortOut(StoredMetadata own, boolean isReturning, SetAside setAside) throws IOException {
-        arrival =
-                Arrival.sortOut(Objects.requireNonNull(stored), retention(store.cluster()), own, isReturning, setAside);
+        arrival = ReplicasAtStart.sortOut(
+                Objects.requireNonNull(stored), retention(store.cluster()), own, isReturning, setAside);
     }
 
     private Retention retention(ClusterImage image) {
@@ -161,7 +161,7 @@ public final class LocalReplicas {
 
     /** Proposes that this node is up. @return completes when this node has applied that, and serves */
     public CompletionStage<Void> start() {
-        Arrival told = Objects.requireNonNull(arrival, "the replicas are not sorted out");
+        ReplicasAtStart told = Objects.requireNonNull(arrival, "the replicas are not sorted out");
         executor.execute(() -> {
             loops.forEach(this::tick);
             nodeUp.tell(told);
@@ -257,7 +257,7 @@ public final class LocalReplicas {
         damaged.log(image, store.localNode());
         context.lost.found(damaged.sentences(image, store.localNode()));
         assigned.open(read.states(), image);
-        nodeUp.tell(Arrival.WHOLE);
+        nodeUp.tell(ReplicasAtStart.WHOLE);
         // The first release writes a new manifest. Before this point the next start would miss the damage of the old
         // one.
         context.journal.setReleaseOwner(new ReplicaReleases(replicas, executor));

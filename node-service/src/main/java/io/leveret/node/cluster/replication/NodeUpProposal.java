@@ -22,7 +22,7 @@ final class NodeUpProposal {
     private final SerialExecutor executor;
     private final NodeRole role;
     private final Runnable whenApplied;
-    private Arrival arrival = Arrival.WHOLE;
+    private ReplicasAtStart arrival = ReplicasAtStart.WHOLE;
     private boolean isProposing;
     private boolean isStopped;
 
@@ -35,7 +35,7 @@ final class NodeUpProposal {
     }
 
     /** Sets what the proposal says of the replicas. */
-    void tell(Arrival told) {
+    void tell(ReplicasAtStart told) {
         arrival = told;
     }
 

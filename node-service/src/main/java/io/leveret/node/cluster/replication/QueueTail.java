@@ -1,11 +1,11 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.queue.Arrivals;
-import io.leveret.node.broker.queue.Arrivals.Arrival;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.queue.RecentMessages;
+import io.leveret.node.broker.queue.RecentMessages.Arrival;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the newest messages of a queue: those that it holds, and its {@link Arrivals}. No message changes by that. */
+/** Reads the newest messages of a queue: those that it holds, and its {@link RecentMessages}. No message changes by that. */
 public final class QueueTail {
     /** A page asks every few seconds. Messages beyond this are not read from disk, and show only their size. */
     private static final int READ_BYTES_MAX = 4 << 20;
@@ -53,7 +53,7 @@ public final class QueueTail {
         leadership.arrivals().watch().forEach(each -> newest.put(each.id(), each));
         List<LiveMessage> wanted = new ArrayList<>();
         long room = READ_BYTES_MAX;
-        for (LiveMessage each : live.newest(Arrivals.MESSAGES_MAX)) {
+        for (LiveMessage each : live.newest(RecentMessages.MESSAGES_MAX)) {
             boolean isNew = newest.putIfAbsent(each.id(), new Arrival(each.id(), each.bodyBytes(), null)) == null;
             int toRead = each.message() == null ? each.bytes() : 0;
             if (isNew && toRead <= room) {
@@ -66,7 +66,7 @@ public final class QueueTail {
         return read.thenApply(copies -> {
             copies.forEach(each -> newest.put(each.id(), Arrival.of(each.id(), each.message())));
             return newest.values().stream()
-                    .skip(Math.max(0, newest.size() - Arrivals.MESSAGES_MAX))
+                    .skip(Math.max(0, newest.size() - RecentMessages.MESSAGES_MAX))
                     .map(each -> new Entry(each, state(live, each.id())))
                     .toList();
         });

@@ -12,9 +12,9 @@ import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
 import io.leveret.node.bridge.migration.Migration;
 import io.leveret.node.bridge.migration.MigrationException;
+import io.leveret.node.bridge.migration.MigrationReview;
 import io.leveret.node.bridge.migration.Migrations;
-import io.leveret.node.bridge.migration.OtherCluster;
-import io.leveret.node.bridge.migration.Review;
+import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.control.definitions.DefinitionsFile;
@@ -73,7 +73,7 @@ public final class MigrationResource {
     /** What the other cluster has. */
     private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners) {}
 
-    private static Found ask(OtherCluster other) throws MigrationException {
+    private static Found ask(SourceClusterApi other) throws MigrationException {
         return new Found(
                 other.get("/api/definitions"),
                 other.get("/api/queues"),
@@ -87,7 +87,7 @@ public final class MigrationResource {
             return Answer.of(report(new Found(file, nothing, nothing), image(), null, null));
         }
         try {
-            return Answer.of(report(ask(new OtherCluster(source(request))), image(), null, null));
+            return Answer.of(report(ask(new SourceClusterApi(source(request))), image(), null, null));
         } catch (MigrationException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
         }
@@ -108,7 +108,7 @@ public final class MigrationResource {
     private MigrationReport report(
             Found found, DefinitionsImage image, @Nullable Map<JsonNode, String> faults, @Nullable String test) {
         Map<JsonNode, String> known = faults == null ? plan(found.definitions).leftOut() : faults;
-        List<MigrationFinding> findings = new Review(
+        List<MigrationFinding> findings = new MigrationReview(
                         found.definitions,
                         found.queues,
                         (kind, object) -> known.get(object),
@@ -168,7 +168,7 @@ public final class MigrationResource {
         }
         resources.writable();
         try {
-            OtherCluster other = new OtherCluster(before == null ? source(request) : before.source());
+            SourceClusterApi other = new SourceClusterApi(before == null ? source(request) : before.source());
             Found found = ask(other);
             DefinitionsImage imageBefore = image();
             if (before != null) {
@@ -188,7 +188,7 @@ public final class MigrationResource {
     }
 
     /** AMQP addresses from the request, or those that the other cluster lists. */
-    private static List<String> brokers(ControlRequest request, OtherCluster other) throws MigrationException {
+    private static List<String> brokers(ControlRequest request, SourceClusterApi other) throws MigrationException {
         List<String> named = new ArrayList<>();
         for (JsonNode each : request.json().path("amqp")) {
             try {
@@ -213,7 +213,7 @@ public final class MigrationResource {
         file.properties().forEach(member -> rest.set(member.getKey(), member.getValue()));
         ArrayNode parameters = rest.putArray(PARAMETERS);
         for (JsonNode each : file.path(PARAMETERS)) {
-            if (Review.isHeld(each)) {
+            if (MigrationReview.isHeld(each)) {
                 held.add(Json.object(each));
             } else {
                 parameters.add(each);
@@ -223,19 +223,19 @@ public final class MigrationResource {
     }
 
     /** Sends a message through a link, because a link that only says it runs proves little. */
-    private @Nullable String test(OtherCluster other, Found found) throws MigrationException {
+    private @Nullable String test(SourceClusterApi other, Found found) throws MigrationException {
         String vhost = found.definitions.path("vhosts").path(0).path("name").asString("");
         QueueName queue = new QueueName(new VhostName(vhost), Migrations.TEST_QUEUE);
         Map<String, Object> expires = Map.of("x-expires", TEST_QUEUE_MILLIS);
         other.send(
                 "PUT",
-                OtherCluster.path("queues", vhost, Migrations.TEST_QUEUE),
+                SourceClusterApi.path("queues", vhost, Migrations.TEST_QUEUE),
                 Map.of("durable", true, "arguments", expires));
         long begin = clock.nanoTime();
         try {
             other.send(
                     "POST",
-                    OtherCluster.path("exchanges", vhost, "amq.default", "publish"),
+                    SourceClusterApi.path("exchanges", vhost, "amq.default", "publish"),
                     Map.of(
                             "routing_key",
                             Migrations.TEST_QUEUE,

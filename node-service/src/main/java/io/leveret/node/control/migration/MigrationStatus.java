@@ -10,7 +10,7 @@ import io.leveret.node.bridge.Bridges;
 import io.leveret.node.bridge.migration.Migration;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationLink;
-import io.leveret.node.bridge.migration.OtherCluster;
+import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.Resources;
@@ -93,7 +93,7 @@ final class MigrationStatus {
         Map<String, Left> left = Map.of();
         List<RemainingClient> clients = List.of();
         try {
-            OtherCluster other = new OtherCluster(migration.source());
+            SourceClusterApi other = new SourceClusterApi(migration.source());
             shown = other.shown();
             left = migration.isBack() ? leftHere() : leftThere(other);
             clients = clients(other);
@@ -129,7 +129,7 @@ final class MigrationStatus {
                 link.vhost(), link.name(), messages, perSecond, secondsLeft, link.moved(), link.state(), link.reason());
     }
 
-    private static Map<String, Left> leftThere(OtherCluster other) throws MigrationException {
+    private static Map<String, Left> leftThere(SourceClusterApi other) throws MigrationException {
         Map<String, Left> left = new HashMap<>();
         for (JsonNode each : other.get(QUEUES)) {
             left.put(
@@ -155,7 +155,7 @@ final class MigrationStatus {
     }
 
     /** The links of a migration are clients of the other cluster, too, but do not count. */
-    private static List<RemainingClient> clients(OtherCluster other) throws MigrationException {
+    private static List<RemainingClient> clients(SourceClusterApi other) throws MigrationException {
         List<RemainingClient> clients = new ArrayList<>();
         for (JsonNode each : other.get(CONNECTIONS)) {
             JsonNode properties = each.path("client_properties");

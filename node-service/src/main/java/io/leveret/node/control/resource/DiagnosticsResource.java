@@ -8,7 +8,7 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.view.JsonProperties;
 import io.leveret.node.log.NodeLog;
-import io.leveret.node.runtime.Recent;
+import io.leveret.node.runtime.RecentItems;
 import io.leveret.node.runtime.ShownSettings;
 import io.leveret.node.runtime.ThreadSample;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public final class DiagnosticsResource {
                 .addForOperator("GET", "node/resolver", request -> resolver());
     }
 
-    private static <T> Recent.Slice<T> slice(ControlRequest request, Recent<T> recent) {
+    private static <T> RecentItems.Slice<T> slice(ControlRequest request, RecentItems<T> recent) {
         return request.query().containsKey("from")
                 ? recent.from(number(request, "from"))
                 : recent.last(number(request, "last"));
@@ -83,8 +83,9 @@ public final class DiagnosticsResource {
     }
 
     private Answer events(ControlRequest request) {
-        Recent.Slice<Message> slice = slice(request, resources.scope().events().watch());
-        return Answer.of(new Recent.Slice<>(
+        RecentItems.Slice<Message> slice =
+                slice(request, resources.scope().events().watch());
+        return Answer.of(new RecentItems.Slice<>(
                 slice.items().stream().map(DiagnosticsResource::event).toList(), slice.missed(), slice.next()));
     }
 

@@ -10,7 +10,7 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.scope.Greetings;
+import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
@@ -41,7 +41,7 @@ public final class NodeResource {
                 .add("GET", "node/process/standing/{node}", request -> asked(request, MemberControl::standing))
                 .addForOperator(
                         "GET", "node/process/opinion/{node}", request -> asked(request, MemberControl::opinionOf))
-                .add("GET", Greetings.PATH, this::greet)
+                .add("GET", DiscoveryClient.PATH, this::greet)
                 .add("POST", "node/process/reset", request -> reset(resetKind(request)))
                 .add("POST", "node/process/force_reset", request -> reset(MemberControl.Reset.FORCED))
                 .add("POST", "node/process/join_cluster", this::join)
@@ -84,7 +84,7 @@ public final class NodeResource {
         String member = request.query().get("of");
         return answered(() -> {
             Greeting own = resources.node().member().greeting();
-            return Answer.of(Greetings.Body.of(
+            return Answer.of(DiscoveryClient.Body.of(
                     member == null ? own : greetingOf(member, own.members()),
                     resources.node().member().features()));
         });

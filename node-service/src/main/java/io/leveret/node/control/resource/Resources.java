@@ -15,7 +15,7 @@ import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.control.scope.Greetings;
+import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.control.scope.NodeControl;
 import io.leveret.node.control.view.ClusterView;
 import java.util.List;
@@ -33,8 +33,8 @@ public final class Resources {
         this.peers = peers;
     }
 
-    Greetings greetings() {
-        return new Greetings(peers);
+    DiscoveryClient greetings() {
+        return new DiscoveryClient(peers);
     }
 
     PeerControl peers() {

@@ -4,7 +4,7 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.view.TailedMessage;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.Arrivals;
+import io.leveret.node.broker.queue.RecentMessages;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.control.http.Answer;
@@ -49,7 +49,7 @@ public final class TailResource {
     private Answer here(ControlRequest request, QueuePlacement queue) {
         List<TailedMessage> views = new ArrayList<>();
         for (QueueTail.Entry each : Await.result(resources.scope().replicas().tail(queue))) {
-            Arrivals.Arrival arrival = each.message();
+            RecentMessages.Arrival arrival = each.message();
             Message message = arrival.beginning();
             if (message != null && !request.memory().take(message.memoryBytes())) {
                 throw ControlRefusal.unavailable("other requests take the memory for messages");

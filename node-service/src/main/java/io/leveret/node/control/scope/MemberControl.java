@@ -5,7 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.cluster.discovery.Greeting;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ForceBootReport;
-import io.leveret.node.cluster.metadata.Standing;
+import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.setaside.SetAsideQueue;
 import java.util.List;
@@ -96,7 +96,7 @@ public interface MemberControl {
      *
      * @throws IllegalStateException when this node does not serve with a majority
      */
-    Standing standing(NodeName asking);
+    MajorityReport standing(NodeName asking);
 
     /** What this process knows of another node, in any state. */
     PeerOpinion opinionOf(NodeName asking);

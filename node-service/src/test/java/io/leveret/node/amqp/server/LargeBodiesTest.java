@@ -13,7 +13,7 @@ class LargeBodiesTest {
     private static final int MIB = 1 << 20;
 
     private final ManualExecutor loop = new ManualExecutor();
-    private final Intake intake = new Intake(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
+    private final PublishBacklog intake = new PublishBacklog(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
     private final LargeBodies bodies = new LargeBodies(100 * MIB, intake, loop);
     private final List<String> heard = new ArrayList<>();
 
@@ -61,7 +61,7 @@ class LargeBodiesTest {
 
     @Test
     void unansweredPublishesCountToo() {
-        Intake.Share share = intake.share();
+        PublishBacklog.Share share = intake.share();
         share.add(90L * MIB);
         claim("one", 20, true);
         assertThat(heard).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PublisherConfirmsTest {
     private final PublishWindow window =
-            new PublishWindow(new Intake(Long.MAX_VALUE, Long.MAX_VALUE, () -> false).share());
+            new PublishWindow(new PublishBacklog(Long.MAX_VALUE, Long.MAX_VALUE, () -> false).share());
     private final PublisherConfirms confirms = new PublisherConfirms(window);
 
     @Test

@@ -2,7 +2,7 @@ package io.leveret.node.bridge.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.node.bridge.Taken;
+import io.leveret.node.bridge.SourceMessage;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MigrationStampsTest {
-    private static Taken taken(byte[] header) {
-        return new Taken(1, new Message("events", "order.new", header, new byte[3], true), false);
+    private static SourceMessage taken(byte[] header) {
+        return new SourceMessage(1, new Message("events", "order.new", header, new byte[3], true), false);
     }
 
     @ParameterizedTest

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.AckMode;
-import io.leveret.node.bridge.From;
+import io.leveret.node.bridge.SourceSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class ShovelReaderTest {
         assertThat(shovel.ackMode()).isEqualTo(AckMode.ON_CONFIRM);
         assertThat(shovel.reconnectSeconds()).isEqualTo(5);
         assertThat(shovel.from().prefetch()).isEqualTo(1000);
-        assertThat(shovel.from().messagesMax()).isEqualTo(From.FOREVER);
+        assertThat(shovel.from().messagesMax()).isEqualTo(SourceSettings.FOREVER);
         assertThat(shovel.to().addresses()).hasSize(2);
         assertThat(shovel.isPaused()).isFalse();
     }
@@ -53,7 +53,7 @@ class ShovelReaderTest {
         value.put("delete-after", "queue-length");
         ShovelDefinition shovel = ShovelReader.read(parameter(value));
         assertThat(shovel.from().prefetch()).isEqualTo(100);
-        assertThat(shovel.from().messagesMax()).isEqualTo(From.QUEUE_LENGTH);
+        assertThat(shovel.from().messagesMax()).isEqualTo(SourceSettings.QUEUE_LENGTH);
         assertThat(shovel.changes().isNamingShovel()).isTrue();
     }
 

@@ -6,7 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
 import io.leveret.node.bridge.Route;
-import io.leveret.node.bridge.Taken;
+import io.leveret.node.bridge.SourceMessage;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
@@ -50,7 +50,7 @@ class ShovelStampTest {
                 shovel.from().addresses().get(0),
                 "south",
                 shovel.to().addresses().get(0));
-        return shovel.stamp(route).on(new Taken(1, taken, isRedelivered), 1_700_000_000_999L);
+        return shovel.stamp(route).on(new SourceMessage(1, taken, isRedelivered), 1_700_000_000_999L);
     }
 
     @Test

@@ -1,0 +1,46 @@
+package io.leveret.node.bridge;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.node.broker.vhost.VirtualHost;
+import java.util.Map;
+
+/** What a bridge reads at its source. */
+public sealed interface SourcePlace {
+    /** The queue that has copies of all publishes of its vhost. */
+    String COPIES = VirtualHost.COPIES;
+
+    /** A queue. If it is missing, it is declared with these properties. */
+    record Queue(String name, boolean isDurable, boolean isAutoDelete, Map<String, Object> arguments)
+            implements SourcePlace {
+        boolean isOfCopies() {
+            return name.equals(COPIES);
+        }
+    }
+
+    /**
+     * A queue that is there already. The bridge does not run while it is missing.
+     *
+     * @param isAutoDelete whether the queue is deleted with its last consumer
+     */
+    record Existing(String name, boolean isAutoDelete) implements SourcePlace {}
+
+    /** An exchange, by an exclusive queue that ends with the bridge. */
+    record Exchange(String name, String bindingKey, Map<String, Object> queueArguments) implements SourcePlace {}
+
+    /**
+     * What an exchange of this cluster would get if it were there. The bridge declares a durable queue, and binds it as
+     * the exchange here is bound. Queue and bindings stay while the bridge is interrupted.
+     *
+     * @param exchange the exchange at the source
+     * @param here the exchange of this cluster
+     * @param queue the name of the queue, unique for this cluster and exchange
+     * @param isDeletedAtEnd whether the queue is deleted when the bridge is no longer wanted
+     */
+    record Copy(
+            String exchange,
+            ExchangeName here,
+            String queue,
+            Map<String, Object> queueArguments,
+            boolean isDeletedAtEnd)
+            implements SourcePlace {}
+}

@@ -1,0 +1,72 @@
+package io.leveret.node.broker.vhost;
+
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.Outcome.RefusalKind;
+import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.vhost.BrokerException.Kind;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Submits changes of definitions, and turns refusals and faults into {@link BrokerException}s. */
+final class DefinitionSubmitter {
+    private final Definitions definitions;
+    private final String author;
+
+    /** @param author as in {@link Definitions#submit(DefinitionChange, String)} */
+    DefinitionSubmitter(Definitions definitions, String author) {
+        this.definitions = definitions;
+        this.author = author;
+    }
+
+    /** The outcome of a change that was not refused; else the stage fails with a {@link BrokerException}. */
+    CompletionStage<Outcome> on(DefinitionChange change) {
+        return definitions
+                .submit(change, author)
+                .thenApply(outcome -> {
+                    if (outcome.isRefused()) {
+                        throw refusal(outcome.requireRefusal());
+                    }
+                    return outcome;
+                })
+                .exceptionallyCompose(fault -> failed(asRefusal(fault)));
+    }
+
+    static BrokerException refusal(Outcome.Refusal refusal) {
+        return new BrokerException(kind(refusal.kind()), refusal.reason());
+    }
+
+    private static Kind kind(RefusalKind kind) {
+        return switch (kind) {
+            case NOT_FOUND -> Kind.NOT_FOUND;
+            case PRECONDITION_FAILED -> Kind.PRECONDITION_FAILED;
+            case ACCESS_REFUSED -> Kind.ACCESS_REFUSED;
+            case RESOURCE_LOCKED -> Kind.RESOURCE_LOCKED;
+            case STALE -> Kind.INTERNAL_ERROR;
+            case UNAVAILABLE -> Kind.RESOURCE_ERROR;
+        };
+    }
+
+    /** Turns an exception that is no bug into the refusal that the client gets. Other exceptions stay as they are. */
+    static Throwable asRefusal(Throwable fault) {
+        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        if (cause instanceof QueueUnavailableException) {
+            return new BrokerException(Kind.NOT_FOUND, String.valueOf(cause.getMessage()));
+        }
+        if (cause instanceof DefinitionsUnavailableException) {
+            return new BrokerException(Kind.INTERNAL_ERROR, String.valueOf(cause.getMessage()));
+        }
+        return cause;
+    }
+
+    static <T> CompletionStage<T> failed(Throwable fault) {
+        return CompletableFuture.failedFuture(fault);
+    }
+
+    static <T> CompletionStage<T> refused(Kind kind, String reason) {
+        return failed(new BrokerException(kind, reason));
+    }
+}

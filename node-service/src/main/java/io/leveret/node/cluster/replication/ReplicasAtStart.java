@@ -1,0 +1,87 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.NodeRole;
+import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.cluster.raft.StoredMetadata;
+import io.leveret.node.setaside.SetAside;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a starting node tells the cluster of its replicas, once it has sorted them out. Immutable.
+ *
+ * @param incomplete incarnations of the queues whose replica here may lack what the metadata says that it has
+ * @param brought see {@link ClusterCommand.NodeBack#replicas}
+ */
+record ReplicasAtStart(Set<Long> incomplete, Map<Long, Long> brought) {
+    static final ReplicasAtStart WHOLE = new ReplicasAtStart(Set.of(), Map.of());
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicasAtStart.class);
+
+    /**
+     * Deletes the replicas that were removed, and sets those aside that nobody knows. Blocks.
+     *
+     * @param own what the data folder said before this start
+     * @param isReturning see {@link Retention#atStart}
+     */
+    static ReplicasAtStart sortOut(
+            StoredReplicas stored, Retention retention, StoredMetadata own, boolean isReturning, SetAside setAside)
+            throws IOException {
+        List<Retention.Stored> found = stored.list(own);
+        Map<Long, Retention.Verdict> verdicts = retention.atStart(found, isReturning);
+        Map<Long, Long> brought = new HashMap<>();
+        for (Retention.Stored each : found) {
+            Retention.Verdict verdict = verdicts.get(each.generation());
+            if (verdict == Retention.Verdict.MERGE) {
+                LOG.warn(
+                        "queue {} merges the {} messages that this data folder has of it",
+                        nameOf(each),
+                        each.messages());
+                brought.put(each.incarnation(), each.generation());
+            } else if (verdict == Retention.Verdict.SET_ASIDE) {
+                stored.copyTo(
+                        setAside,
+                        each,
+                        retention.storeId(),
+                        own,
+                        isReturning
+                                ? "the cluster went on without this data folder, and cannot merge its copy of the queue"
+                                : "the metadata of the cluster does not know this data folder's copy of the queue");
+                stored.drop(each.generation());
+            } else if (verdict == Retention.Verdict.DELETE) {
+                stored.drop(each.generation());
+            }
+        }
+        Set<Long> incomplete = new HashSet<>(stored.damaged().incarnations(retention.image(), retention.self()));
+        retention.assigned().forEach((generation, queue) -> {
+            QueueDefinition definition = retention.image().definitions().queue(queue.queue());
+            boolean isMissing = !stored.states().containsKey(generation);
+            if (definition != null && definition.isDurable() && (isReturning || isMissing)) {
+                incomplete.add(queue.incarnation());
+            }
+        });
+        return new ReplicasAtStart(Set.copyOf(incomplete), Map.copyOf(brought));
+    }
+
+    private static Object nameOf(Retention.Stored replica) {
+        QueueName name = replica.queue();
+        return name == null ? "number " + replica.incarnation() : name;
+    }
+
+    /** The command by which the node is up. */
+    ClusterCommand command(MetadataStore store, NodeRole role) {
+        ClusterCommand.NodeUp up =
+                new ClusterCommand.NodeUp(store.localNode(), store.boot(), store.storeId(), role, incomplete);
+        return brought.isEmpty() ? up : new ClusterCommand.NodeBack(up, brought);
+    }
+}

@@ -1,0 +1,90 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.view.PastView;
+import io.leveret.model.view.Window;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.metrics.MetricHistory;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The last minutes of one object, for charts. A node of an earlier release does not know the path, and adds nothing. */
+public final class MetricHistoryResource {
+    private static final int FIGURES_MAX = 32;
+
+    private final Resources resources;
+
+    public MetricHistoryResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "past/{kind}", this::everywhere)
+                .add("GET", "node/past/{kind}", request -> Answer.of(here(request)));
+    }
+
+    private Answer everywhere(ControlRequest request) {
+        PastView past = here(request);
+        NodeName self = resources.scope().store().localNode();
+        List<NodeName> others = resources.scope().store().cluster().nodes().values().stream()
+                .filter(node -> node.isLive() && !node.name().equals(self))
+                .map(ClusterNode::name)
+                .toList();
+        String path = PercentEncoding.path("node", "past", request.part("kind"))
+                + request.query().entrySet().stream()
+                        .map(each ->
+                                PercentEncoding.encode(each.getKey()) + "=" + PercentEncoding.encode(each.getValue()))
+                        .collect(Collectors.joining("&", "?", ""));
+        for (JsonNode answer : resources.cluster().glances(others, path).values()) {
+            past = past.with(Json.convert(answer, PastView.class), kind(request));
+        }
+        return Answer.of(past);
+    }
+
+    private PastView here(ControlRequest request) {
+        Map<String, String> query = request.query();
+        MetricHistory past;
+        try {
+            Window window = new Window(
+                    Integer.parseInt(query.getOrDefault("age", "0")),
+                    Integer.parseInt(query.getOrDefault("step", "0")));
+            past = resources
+                    .scope()
+                    .figures()
+                    .past(kind(request), query.getOrDefault("vhost", ""), query.getOrDefault("name", ""), window);
+        } catch (IllegalArgumentException e) {
+            throw ControlRefusal.badRequest("vhost, name, age or step is wrong: " + e.getMessage());
+        }
+        Map<String, List<@Nullable Double>> figures = new LinkedHashMap<>();
+        names(query, "levels").forEach(name -> figures.put(name, past.levels(name)));
+        names(query, "rates").forEach(name -> figures.put(name, past.rates(name)));
+        return new PastView(figures);
+    }
+
+    private static PastView.Kind kind(ControlRequest request) {
+        return Stream.of(PastView.Kind.values())
+                .filter(kind -> kind.word().equals(request.part("kind")))
+                .findFirst()
+                .orElseThrow(ControlRefusal::notFound);
+    }
+
+    private static List<String> names(Map<String, String> query, String parameter) {
+        String list = query.getOrDefault(parameter, "");
+        List<String> names = list.isEmpty() ? List.of() : List.of(list.split(",", -1));
+        if (names.size() > FIGURES_MAX) {
+            throw ControlRefusal.badRequest(parameter + " may name " + FIGURES_MAX + " figures at most");
+        }
+        return names;
+    }
+}

@@ -1,0 +1,148 @@
+package io.leveret.node.control.scope;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.QueueName;
+import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.QueueAction;
+import io.leveret.node.cluster.discovery.Greeting;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.MajorityReport;
+import io.leveret.node.cluster.progress.PeerOpinion;
+import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Randomness;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The requests of a node that enters or leaves a cluster to the other nodes. Any thread. */
+public final class DiscoveryClient {
+    public static final String PATH = "node/process/cluster";
+    /** A node that is frozen must not hold up the answers of the others for long. */
+    private static final long ANSWER_SECONDS = 5;
+
+    private final PeerControl peers;
+
+    /** @param secret signs the questions */
+    public DiscoveryClient(String secret, NodeClock clock, Randomness randomness) {
+        this(new PeerControl(new ControlSignature(secret), clock, randomness));
+    }
+
+    public DiscoveryClient(PeerControl peers) {
+        this.peers = peers;
+    }
+
+    /** A greeting as JSON, with the feature flags that are on. Release 0.2.0 sends none. */
+    public record Body(
+            String node,
+            @Nullable String cluster,
+            List<String> members,
+            @Nullable List<String> features) {
+        public static Body of(Greeting greeting, List<String> features) {
+            return new Body(
+                    greeting.node().value(),
+                    greeting.clusterId(),
+                    greeting.members().stream().map(MemberAddress::toString).toList(),
+                    features);
+        }
+    }
+
+    /**
+     * Asks one node. The stage completes within some seconds. The cause of its failure is an {@link IllegalStateException}
+     * whose message is for operators.
+     *
+     * @param control as host:port
+     */
+    public CompletableFuture<Greeting> ask(String control) {
+        return ask(control, "");
+    }
+
+    /** As {@link #ask}, but that node asks a member of its cluster, at the address that it knows. */
+    public CompletableFuture<Greeting> askThrough(String control, NodeName member) {
+        return ask(control, "?of=" + PercentEncoding.encode(member.value()));
+    }
+
+    private CompletableFuture<Greeting> ask(String control, String query) {
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> peers.ask(address, "GET", "/" + PATH + query, new byte[0]))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        boolean isMalformed = failure.getCause() instanceof IllegalArgumentException;
+                        throw new IllegalStateException(
+                                control + (isMalformed ? " is not a valid host with a port" : " does not answer"),
+                                failure);
+                    }
+                    return read(control, answer);
+                });
+    }
+
+    /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
+    public CompletableFuture<Optional<MajorityReport>> standing(String control, MemberAddress self, String clusterId) {
+        String path = question("standing", self, clusterId);
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> peers.ask(address, "GET", path, new byte[0]))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenApply(answer -> Optional.of(answer)
+                        .filter(each -> each.status() == HttpServletResponse.SC_OK)
+                        .map(each -> Json.convert(Json.parse(each.body()), MajorityReport.class)))
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Asks a node in any state what it knows of this one. Empty if it does not answer within some seconds. */
+    public CompletableFuture<Optional<PeerOpinion>> opinion(String control, MemberAddress self, String clusterId) {
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(address -> peers.ask(address, "GET", question("opinion", self, clusterId), new byte[0]))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenApply(answer -> Optional.of(
+                        answer.status() == HttpServletResponse.SC_OK
+                                ? Json.convert(Json.parse(answer.body()), PeerOpinion.class)
+                                : PeerOpinion.none(clusterId)))
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** As sync_queue on that node. Completes within some seconds, and never fails. */
+    public CompletableFuture<Boolean> synchronise(String control, QueueName queue) {
+        String path = PercentEncoding.path("queues", queue.vhost().value(), queue.value(), "actions");
+        return CompletableFuture.completedFuture(control)
+                .thenCompose(
+                        address -> peers.ask(address, "POST", path, Json.bytes(Map.of("action", QueueAction.SYNC))))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .handle((answer, failure) -> failure == null);
+    }
+
+    private static String question(String about, MemberAddress self, String clusterId) {
+        return PercentEncoding.path("node", "process", about, self.name().value()) + "?cluster=" + clusterId
+                + "&control=" + PercentEncoding.encode(self.control());
+    }
+
+    private static Greeting read(String control, PeerControl.PeerAnswer answer) {
+        if (answer.status() == HttpServletResponse.SC_UNAUTHORIZED) {
+            throw new IllegalStateException(
+                    control + " refuses this node: its cluster secret is different, or its clock");
+        }
+        JsonNode json = Json.parse(answer.body());
+        if (answer.status() != HttpServletResponse.SC_OK) {
+            throw new IllegalStateException(
+                    control + " says: " + json.path("reason").asString("nothing"));
+        }
+        Body body = Json.convert(json, Body.class);
+        List<String> unknown = Feature.unknown(Objects.requireNonNullElse(body.features(), List.of()));
+        if (!unknown.isEmpty()) {
+            throw new IllegalStateException(Feature.refusal("the cluster of " + body.node(), unknown));
+        }
+        return new Greeting(
+                new NodeName(body.node()),
+                body.cluster(),
+                body.members().stream().map(MemberAddress::parse).toList());
+    }
+}

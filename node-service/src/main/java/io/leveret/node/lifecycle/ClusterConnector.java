@@ -1,0 +1,108 @@
+package io.leveret.node.lifecycle;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.discovery.RosterFile;
+import io.leveret.node.cluster.discovery.RosterKeeper;
+import io.leveret.node.cluster.membership.HazelcastMembership;
+import io.leveret.node.cluster.membership.MembershipSettings;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.peer.NettyPeerTransport;
+import io.leveret.node.cluster.progress.ProgressExchange;
+import io.leveret.node.cluster.raft.BootCheck;
+import io.leveret.node.cluster.raft.MetadataFolder;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.cluster.raft.Renaming;
+import io.leveret.node.config.PartSettings;
+import io.leveret.node.coordination.RaftPeerListener;
+import io.leveret.node.coordination.SeenProcesses;
+import io.leveret.node.runtime.BackgroundStart;
+import io.leveret.node.runtime.CloseStack;
+import io.leveret.node.runtime.FaultHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+
+/**
+ * Brings a starting broker into contact with the other nodes: Raft, links and membership. One thread, which it blocks.
+ *
+ * @param opened takes the parts that are started here
+ */
+public record ClusterConnector(
+        PartSettings settings,
+        DataFolder data,
+        RatisMetadataStore store,
+        NettyPeerTransport transport,
+        ProgressExchange progress,
+        CloseStack opened,
+        FaultHandler faults) {
+
+    /**
+     * Returns when this node has caught up with a majority, and that majority has the same history.
+     *
+     * @param setback completed when the data folder turns out not to fit the cluster, now or later
+     * @param aborted ends all waiting when it fails
+     */
+    public SeenProcesses make(
+            NodeIdentity identity, CompletableFuture<RestartReason> setback, CompletableFuture<Object> aborted)
+            throws IOException, InterruptedException, ExecutionException {
+        progress.outvoted()
+                .thenAccept(others ->
+                        setback.complete(new RestartReason("its metadata contradicts that of " + others, null, true)));
+        SeenProcesses seen = new SeenProcesses(transport);
+        transport.listen(new RaftPeerListener(store));
+
+        // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
+        CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
+            if (failure instanceof BootCheck.BootTooLowException) {
+                setback.complete(RestartReason.of(String.valueOf(failure.getMessage())));
+            }
+        });
+        progress.start(faults);
+        transport.start();
+        Roster roster = settings.roster();
+        linkTo(roster);
+        if (settings.config().standby() == null) {
+            // A node with a standby is alone in its cluster, and takes over sooner without this.
+            MembershipSettings members = settings.membership(identity);
+            // Hazelcast looks for others for some seconds. Until then the links tell who is alive.
+            opened.add(new BackgroundStart<>(
+                    "membership", () -> HazelcastMembership.start(members, faults), seen::listenTo, faults));
+        }
+        await(aborted, caughtUp);
+        while (!settings.config()
+                .self()
+                .equals(store.cluster().addresses().get(settings.config().nodeName()))) {
+            List<MemberAddress> voters = roster.members().stream()
+                    .filter(each -> store.voters().contains(each.name()))
+                    .toList();
+            await(
+                    aborted,
+                    store.propose(new ClusterCommand.PutAddress(
+                                    settings.config().self(), voters))
+                            .handle((outcome, failure) -> true));
+        }
+        Renaming.finish(MetadataFolder.in(data.path()), store, aborted);
+        opened.add(new RosterKeeper(store, new RosterFile(data.path()), roster.clusterId(), this::linkTo, faults));
+        await(aborted, progress.confirmed());
+        return seen;
+    }
+
+    private void linkTo(Roster roster) {
+        transport.members(roster.members().stream()
+                .filter(each -> !each.name().equals(settings.config().nodeName()))
+                .collect(Collectors.toMap(
+                        MemberAddress::name,
+                        each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
+    }
+
+    private static void await(CompletableFuture<?> aborted, CompletionStage<?> stage)
+            throws InterruptedException, ExecutionException {
+        CompletableFuture.anyOf(aborted, stage.toCompletableFuture()).get();
+    }
+}

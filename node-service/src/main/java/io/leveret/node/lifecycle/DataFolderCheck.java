@@ -1,0 +1,303 @@
+package io.leveret.node.lifecycle;
+
+import io.leveret.model.MemberAddress;
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.discovery.Roster;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.progress.PeerOpinion;
+import io.leveret.node.cluster.progress.Progress;
+import io.leveret.node.cluster.progress.ProgressMark;
+import io.leveret.node.cluster.raft.ForceBoot;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.cluster.raft.Rejoin;
+import io.leveret.node.cluster.raft.StoredMetadata;
+import io.leveret.node.config.NodeConfig;
+import io.leveret.node.runtime.NodeClock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the peers about the data folder of this node before its Raft log may vote: see docs/operating/recovery.md.
+ *
+ * <pre>
+ * another cluster has a claim on this node -> wait until that cluster serves, set everything aside, and join it
+ * a peer has seen this node further on -----> give up the Raft log, and return as a learner
+ * a peer with a majority does not know it --> stay stopped
+ * no objection from a majority, or from a peer whose broker runs -> go on
+ * </pre>
+ *
+ * <p>To wait here costs nothing, because the node could not serve without these peers. One thread, which it blocks, but any
+ * may call {@link #calledBy} and {@link #opinionOf}.
+ */
+public final class DataFolderCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(DataFolderCheck.class);
+
+    private static final long ROUND_MILLIS = 200;
+    /** Once enough peers have answered, a machine that is off delays the start by this. */
+    private static final long STRAGGLERS_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final NodeConfig config;
+    private final ClusterJoin entry;
+    private final DataFolderReset folder;
+    private final NodeClock clock;
+    /** Members that have called, because the roster may lack them or have their former address. */
+    private final Map<NodeName, String> callers = new ConcurrentHashMap<>();
+
+    private final Set<NodeName> strangers = ConcurrentHashMap.newKeySet();
+    private volatile boolean isCalledByOlderRelease;
+
+    public DataFolderCheck(NodeConfig config, ClusterJoin entry, DataFolderReset folder, NodeClock clock) {
+        this.config = config;
+        this.entry = entry;
+        this.folder = folder;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns when the broker may open. The caller holds the lock of the folder.
+     *
+     * @throws ForgottenException when the cluster does not have this node any more
+     */
+    public void awaitStart() throws IOException {
+        while (true) {
+            Roster own = entry.stored().orElseThrow();
+            Optional<Roster> claim = entry.claims().against(own);
+            if (claim.isPresent()) {
+                settle(own, claim.get());
+            } else if (check(own, () -> entry.claims().against(own).isPresent())) {
+                return;
+            }
+        }
+    }
+
+    /** As {@link #awaitStart}, for a node that starts only to leave. Returns at the given time at the latest. */
+    public void awaitLeaving(long endNanos) throws IOException {
+        check(entry.stored().orElseThrow(), () -> clock.nanoTime() - endNanos >= 0);
+    }
+
+    private void settle(Roster own, Roster other) throws IOException {
+        Inquiry inquiry = new Inquiry(other);
+        while (entry.claims().against(own).isPresent()) {
+            inquiry.round();
+            Optional<PeerOpinion> serving = inquiry.answers().values().stream()
+                    .filter(each -> each.state() == PeerOpinion.State.SERVING)
+                    .findAny();
+            if (serving.isEmpty()) {
+                entry.pause(
+                        List.of(
+                                "a majority of " + names(other) + ", which count this node as a member. If that"
+                                        + " cluster is gone for good, stop_app, force_boot and start_app let this node go on with its own"));
+                continue;
+            }
+            if (serving.get().isMember()) {
+                folder.replace(
+                        other,
+                        StoredMetadata.NONE,
+                        "it had founded a cluster of its own beside that of " + names(other));
+            }
+            entry.claims().remove(own);
+        }
+    }
+
+    /** Returns false if it has ended early. */
+    private boolean check(Roster roster, DataFolder.Work<Boolean> isOver) throws IOException {
+        Rejoin comeback = new Rejoin(folder.metadata());
+        int voters = roster.members().size() > 1 && comeback.hasJoined() ? voters() : 0;
+        if (voters <= 1) {
+            return true;
+        }
+        NodeIdentity identity = NodeIdentity.last(config.data()).orElse(null);
+        ProgressMark own = identity == null
+                ? ProgressMark.NONE
+                : Progress.read(config.data()).ownIn(identity.boot());
+        Inquiry inquiry = new Inquiry(roster);
+        Long enoughSince = null;
+        while (!isOver.run()) {
+            boolean isComplete = inquiry.round();
+            Map<NodeName, PeerOpinion> answers = inquiry.answers();
+            for (Map.Entry<NodeName, PeerOpinion> each : answers.entrySet()) {
+                if (objects(each.getKey(), each.getValue(), own, comeback.generation())) {
+                    entry.refuseTwin(roster);
+                    comeback.prepare();
+                    if (identity != null) {
+                        identity.raisedAbove(
+                                Math.max(identity.boot(), each.getValue().seen().boot()));
+                    }
+                    return true;
+                }
+            }
+            PeerOpinion.State best = answers.values().stream()
+                    .map(PeerOpinion::state)
+                    .max(Comparator.naturalOrder())
+                    .orElse(PeerOpinion.State.EMPTY);
+            if (best.compareTo(PeerOpinion.State.WAITING) >= 0
+                    || 2 * (answers.size() + 1) > voters
+                    || isCalledByOlderRelease) {
+                enoughSince = enoughSince == null ? clock.nanoTime() : enoughSince;
+                if (isComplete
+                        || best == PeerOpinion.State.SERVING
+                        || clock.nanoTime() - enoughSince >= STRAGGLERS_NANOS) {
+                    return true;
+                }
+            } else {
+                entry.pause(List.of("a majority: " + (voters / 2 + 1) + " of " + names(roster)));
+            }
+        }
+        return false;
+    }
+
+    /** A damaged log does not vote: the store sets it aside. */
+    private int voters() {
+        try {
+            return ForceBoot.voters(folder.metadata());
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** Whether the peer knows of more than this data folder has. */
+    private boolean objects(NodeName peer, PeerOpinion opinion, ProgressMark own, int generation) {
+        boolean isServing = opinion.state() == PeerOpinion.State.SERVING;
+        if (isServing && !opinion.isMember() && opinion.generation() >= generation) {
+            throw new ForgottenException(peer.value());
+        }
+        // After a forced start ForceBootWatch decides who returns. A member loses its vote when an empty node takes its
+        // place.
+        boolean isBehind = opinion.generation() == generation
+                && (opinion.seen().compareTo(own) > 0 || (isServing && !opinion.isVoter()));
+        if (isBehind) {
+            LOG.warn(
+                    "{} has seen this node further on than its data folder is: the folder was set back to a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer folder had are missing: see docs/operating/recovery.md",
+                    peer);
+        }
+        return isBehind;
+    }
+
+    private static List<NodeName> names(Roster roster) {
+        return roster.members().stream().map(MemberAddress::name).toList();
+    }
+
+    /** Asks the members of a cluster again and again, each with one question at a time. */
+    private final class Inquiry {
+        private final Roster roster;
+        private final Map<String, CompletableFuture<?>> asked = new HashMap<>();
+        private final Map<NodeName, PeerOpinion> answers = new ConcurrentHashMap<>();
+
+        Inquiry(Roster roster) {
+            this.roster = roster;
+        }
+
+        /** Returns whether all have answered or refused in this round. */
+        boolean round() {
+            roster.members().forEach(each -> ask(each.name(), each.control()));
+            callers.forEach(this::ask);
+            return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+                    .thenApply(done -> true)
+                    .completeOnTimeout(false, ROUND_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+
+        private void ask(NodeName node, String control) {
+            CompletableFuture<?> last = asked.get(control);
+            if (!node.equals(config.nodeName()) && (last == null || last.isDone())) {
+                asked.put(
+                        control,
+                        entry.greetings()
+                                .opinion(control, config.self(), roster.clusterId())
+                                .thenAccept(answer -> answer.ifPresent(each -> heard(node, each))));
+            }
+        }
+
+        private void heard(NodeName node, PeerOpinion opinion) {
+            if (roster.clusterId().equals(opinion.clusterId()) && opinion.state() != PeerOpinion.State.EMPTY) {
+                answers.put(node, opinion);
+            } else if (opinion.clusterId() != null
+                    && !roster.clusterId().equals(opinion.clusterId())
+                    && strangers.add(node)) {
+                LOG.warn("{} belongs to another cluster than this node", node);
+            }
+        }
+
+        /** Of the nodes that have metadata of this cluster. */
+        Map<NodeName, PeerOpinion> answers() {
+            return Map.copyOf(answers);
+        }
+    }
+
+    /**
+     * See {@link MemberControl#calledBy}.
+     *
+     * @return whether the broker must not serve any more
+     */
+    public boolean calledBy(NodeName node, String clusterId, @Nullable String control) throws IOException {
+        Roster own = entry.stored().orElse(null);
+        if (own == null) {
+            return false;
+        }
+        if (own.clusterId().equals(clusterId)) {
+            if (control == null) {
+                isCalledByOlderRelease = true;
+            } else {
+                callers.put(node, control);
+            }
+            return false;
+        }
+        if (entry.claims().against(own).isPresent()) {
+            return true;
+        }
+        Optional<Roster> other = control == null || entry.claims().hasLeft(clusterId)
+                ? Optional.empty()
+                : entry.greetings()
+                        .ask(control)
+                        .handle((answer, failure) -> failure == null ? answer.cluster() : Optional.<Roster>empty())
+                        .join();
+        if (other.isPresent() && entry.claims().add(own, other.get(), node)) {
+            return true;
+        }
+        if (strangers.add(node)) {
+            LOG.error(
+                    "{} counts this node as a member, but this node serves another cluster. To bring it back, run stop_app, join_cluster {} and start_app on it, which set its messages aside. Otherwise run forget_cluster_node there",
+                    node,
+                    node);
+        }
+        return false;
+    }
+
+    /** @param store null while the process has no broker */
+    public PeerOpinion opinionOf(NodeName asking, @Nullable RatisMetadataStore store) throws IOException {
+        Roster own = entry.stored().orElse(null);
+        if (own == null || !entry.hasLog()) {
+            return new PeerOpinion(
+                    own == null ? null : own.clusterId(), 0, PeerOpinion.State.EMPTY, ProgressMark.NONE, false, false);
+        }
+        int generation = new Rejoin(folder.metadata()).generation();
+        ProgressMark seen = Progress.read(config.data()).peers().getOrDefault(asking, ProgressMark.NONE);
+        if (store == null || !store.hasMajority() || store.raftLeader() == null) {
+            PeerOpinion.State state = store == null ? PeerOpinion.State.STOPPED : PeerOpinion.State.WAITING;
+            return new PeerOpinion(own.clusterId(), generation, state, seen, false, false);
+        }
+        ClusterNode recorded = store.cluster().node(asking);
+        boolean isVoter = store.voters().contains(asking);
+        return new PeerOpinion(
+                own.clusterId(),
+                generation,
+                PeerOpinion.State.SERVING,
+                recorded == null ? seen : Collections.max(List.of(seen, new ProgressMark(recorded.boot(), 0))),
+                store.cluster().isMember(asking) || store.cluster().addresses().isEmpty(),
+                isVoter);
+    }
+}
