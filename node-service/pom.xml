@@ -9,8 +9,10 @@
   </parent>
   <artifactId>node-service</artifactId>
   <properties>
-    <!-- Two test classes run at a time, each in a process of its own. -->
-    <forkCount>2</forkCount>
+    <!-- Three processes on two cores, because the tests with whole nodes mostly wait for time-outs. -->
+    <forkCount>3</forkCount>
+    <!-- No test runs long enough to repay C2. FreePorts gives each fork a range of its own. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dfork=${surefire.forkNumber}</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>

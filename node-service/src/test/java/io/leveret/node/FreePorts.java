@@ -6,15 +6,20 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Ports for servers that need a fixed port before they start. They are below the range that operating systems use for
- * outgoing connections, so no other connection takes one before the server starts, or while it is stopped.
+ * outgoing connections, so no other connection takes one before the server starts, or while it is stopped. Each
+ * fork of Surefire counts through a range of its own, so no other test takes one either.
  */
 public final class FreePorts {
-    private static final int FIRST = 15_000;
-    private static final int END = 32_000;
+    private static final int PER_FORK = 4_000;
+    private static final int FIRST = 15_000 + Integer.getInteger("fork", 0) % 4 * PER_FORK;
     private static final int TRIES_MAX = 1_000;
+
+    private static final AtomicInteger NEXT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PER_FORK));
 
     private FreePorts() {}
 
@@ -22,8 +27,8 @@ public final class FreePorts {
     public static List<Integer> choose(int count) {
         List<Integer> chosen = new ArrayList<>();
         for (int tries = 0; chosen.size() < count; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, END);
-            if (!chosen.contains(port) && isFree(port)) {
+            int port = FIRST + NEXT.getAndIncrement() % PER_FORK;
+            if (isFree(port)) {
                 chosen.add(port);
             } else if (tries > TRIES_MAX) {
                 throw new IllegalStateException("no free ports");

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three whole brokers in one process. The disk of the one that leads everything does not answer for a while. */
-@Tag("engine")
 @Timeout(120)
+@Tag("ci")
 class HangingDiskTest {
     private static final int NODES = 3;
     private static final int PORTS = 5;

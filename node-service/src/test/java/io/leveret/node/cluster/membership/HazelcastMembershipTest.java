@@ -18,11 +18,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Several members with the real engine, in one process. */
-@Tag("engine")
 class HazelcastMembershipTest {
     private static final int TICK_SECONDS = 60;
 

@@ -10,11 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("engine")
 @Timeout(120)
 class GroupedProposalsTest extends MetadataStores {
     private static final int COMMANDS = 1_000;

@@ -10,12 +10,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Followers are told of commits here, and hear nothing of them from a leader. */
-@Tag("engine")
 @Timeout(120)
 class KnownCommitsTest extends MetadataStores {
     @Test

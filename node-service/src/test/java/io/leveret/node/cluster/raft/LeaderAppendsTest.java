@@ -6,12 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Outcome;
 import org.apache.ratis.server.leader.LogAppender;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** See {@link LeaderAppends}. */
-@Tag("engine")
 @Timeout(120)
 class LeaderAppendsTest extends MetadataStores {
     @Test

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three stores with the real Raft engine, in one process. */
-@Tag("engine")
+@Tag("ci")
 class RatisMetadataStoreTest extends MetadataStores {
     @Test
     void connectionsThatAPartitionHasSilencedAreReplaced() throws Exception {
