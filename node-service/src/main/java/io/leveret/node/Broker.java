@@ -32,6 +32,7 @@ import io.leveret.node.lifecycle.ForceBootWatch;
 import io.leveret.node.lifecycle.HangingDisk;
 import io.leveret.node.lifecycle.Maintenance;
 import io.leveret.node.lifecycle.MajorityFinder;
+import io.leveret.node.lifecycle.MemberCommands;
 import io.leveret.node.lifecycle.RestartReason;
 import io.leveret.node.lifecycle.SyncBeforeStop;
 import io.leveret.node.prometheus.BrokerMetrics;
@@ -72,7 +73,7 @@ import org.slf4j.LoggerFactory;
  * <p>The constructor opens the local parts and fails when they are unusable. {@link #start} can take until the other
  * nodes have started.
  */
-final class Broker {
+final class Broker implements MemberCommands.OpenBroker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
     /**
@@ -121,7 +122,7 @@ final class Broker {
     private final ForceBootWatch forceBoots;
     private final ProgressExchange progress;
     private final SetAside setAside;
-    private final CompletableFuture<RestartReason> setback = new CompletableFuture<>();
+    private final CompletableFuture<RestartReason> restartReason = new CompletableFuture<>();
     /** What the data folder said before this start. Only queues with messages need it. */
     private StoredMetadata storedAtStart = StoredMetadata.NONE;
 
@@ -212,13 +213,14 @@ final class Broker {
         return new ForceBootWatch(store, replicas.found(), settings.roster(), settings.metadata(data.path()), others);
     }
 
-    ForceBootWatch forceBoots() {
+    @Override
+    public ForceBootWatch forceBoots() {
         return forceBoots;
     }
 
-    /** Completes when this broker must be closed and started again. Others may complete it. A blocked {@link #start} fails. */
-    CompletableFuture<RestartReason> setback() {
-        return setback;
+    @Override
+    public CompletableFuture<RestartReason> restartReason() {
+        return restartReason;
     }
 
     /** The number of messages in each stream of the journal at the start. */
@@ -248,7 +250,7 @@ final class Broker {
         // The first user and the definitions come from the other nodes, so a witness needs no such settings.
         Path file = config.isWitness() ? null : config.firstStart().definitions();
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
-        forceBoots.leftBehind().thenAccept(setback::complete);
+        forceBoots.leftBehind().thenAccept(restartReason::complete);
         open(forceBoots).start(faults);
         FeatureKeeper features = keepFeatures();
         SeenProcesses seen = meetCluster();
@@ -292,10 +294,10 @@ final class Broker {
     }
 
     private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
-        setback.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
+        restartReason.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
         parts.alarms.listenTo(transport);
         return new ClusterConnector(settings, data, store, transport, progress, opened, faults)
-                .make(identity, setback, abandoned);
+                .make(identity, restartReason, abandoned);
     }
 
     private void startReplicas(SeenProcesses seen) throws IOException, InterruptedException, ExecutionException {
@@ -360,7 +362,8 @@ final class Broker {
         return Optional.ofNullable(metrics);
     }
 
-    RatisMetadataStore store() {
+    @Override
+    public RatisMetadataStore store() {
         return store;
     }
 

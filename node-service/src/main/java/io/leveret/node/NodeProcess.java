@@ -11,6 +11,7 @@ import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.lifecycle.DataFolderCheck;
 import io.leveret.node.lifecycle.DataFolderReset;
 import io.leveret.node.lifecycle.ForgottenException;
+import io.leveret.node.lifecycle.MemberCommands;
 import io.leveret.node.lifecycle.ProcessState;
 import io.leveret.node.lifecycle.RestartReason;
 import io.leveret.node.prometheus.BrokerMetrics;
@@ -186,29 +187,29 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
     }
 
-    /** Returns false after a setback. The broker is closed then, and the data folder is prepared for the next one. */
+    /** Returns false when the broker must start again. The broker is closed then, and the data folder is prepared for the next one. */
     private boolean start(Broker opened) throws IOException, InterruptedException, ExecutionException {
         try {
             opened.start();
         } catch (ExecutionException e) {
-            if (!opened.setback().isDone()) {
+            if (!opened.restartReason().isDone()) {
                 throw e;
             }
         }
-        if (opened.setback().isDone()) {
+        if (opened.restartReason().isDone()) {
             giveUp(opened);
             return false;
         }
-        opened.setback().thenRun(() -> restarts.execute(() -> restart(opened)));
+        opened.restartReason().thenRun(() -> restarts.execute(() -> restart(opened)));
         return true;
     }
 
     private void giveUp(Broker failed) throws IOException {
-        RestartReason setback = failed.setback().join();
-        LOG.warn("the broker starts again: {}", setback.why());
+        RestartReason restartReason = failed.restartReason().join();
+        LOG.warn("the broker starts again: {}", restartReason.why());
         broker = null;
         failed.abandon();
-        ownData.change(() -> folder.prepareAfter(setback, failed.known(), failed.heldAtStart()));
+        ownData.change(() -> folder.prepareAfter(restartReason, failed.known(), failed.heldAtStart()));
     }
 
     /** A running broker returns like one that has crashed. */

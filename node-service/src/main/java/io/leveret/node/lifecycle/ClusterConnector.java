@@ -45,22 +45,22 @@ public record ClusterConnector(
     /**
      * Returns when this node has caught up with a majority, and that majority has the same history.
      *
-     * @param setback completed when the data folder turns out not to fit the cluster, now or later
+     * @param restartReason completed when the data folder turns out not to fit the cluster, now or later
      * @param aborted ends all waiting when it fails
      */
     public SeenProcesses make(
-            NodeIdentity identity, CompletableFuture<RestartReason> setback, CompletableFuture<Object> aborted)
+            NodeIdentity identity, CompletableFuture<RestartReason> restartReason, CompletableFuture<Object> aborted)
             throws IOException, InterruptedException, ExecutionException {
         progress.outvoted()
-                .thenAccept(others ->
-                        setback.complete(new RestartReason("its metadata contradicts that of " + others, null, true)));
+                .thenAccept(others -> restartReason.complete(
+                        new RestartReason("its metadata contradicts that of " + others, null, true)));
         SeenProcesses seen = new SeenProcesses(transport);
         transport.listen(new RaftPeerListener(store));
 
         // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
         CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
             if (failure instanceof BootCheck.BootTooLowException) {
-                setback.complete(RestartReason.of(String.valueOf(failure.getMessage())));
+                restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));
             }
         });
         progress.start(faults);

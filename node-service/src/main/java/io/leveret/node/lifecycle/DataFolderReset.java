@@ -120,16 +120,17 @@ public final class DataFolderReset {
     }
 
     /**
-     * Prepares the start after a setback of a broker.
+     * Prepares the start when the broker must start again of a broker.
      *
      * @param known see {@link #replace}
      * @param held the number of messages in each stream of the journal
      */
-    public void prepareAfter(RestartReason setback, StoredMetadata known, Map<Long, Long> held) throws IOException {
-        MajorityReport survivor = setback.survivor();
+    public void prepareAfter(RestartReason restartReason, StoredMetadata known, Map<Long, Long> held)
+            throws IOException {
+        MajorityReport survivor = restartReason.survivor();
         Rejoin comeback = new Rejoin(metadata());
-        if (setback.isOutvoted()) {
-            replace(entry.stored().orElseThrow(), known, setback.why());
+        if (restartReason.isOutvoted()) {
+            replace(entry.stored().orElseThrow(), known, restartReason.why());
         } else if (survivor == null) {
             return;
         } else if (survivor.storeId() == null && stored().image().node(config.nodeName()) != null) {

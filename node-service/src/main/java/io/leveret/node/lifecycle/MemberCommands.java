@@ -1,4 +1,4 @@
-package io.leveret.node;
+package io.leveret.node.lifecycle;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
@@ -11,20 +11,12 @@ import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MetadataFolder;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.Renaming;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.scope.KnownMembers;
 import io.leveret.node.control.scope.MemberControl;
-import io.leveret.node.lifecycle.ClusterJoin;
-import io.leveret.node.lifecycle.DataFolder;
-import io.leveret.node.lifecycle.DataFolderCheck;
-import io.leveret.node.lifecycle.DataFolderReset;
-import io.leveret.node.lifecycle.ForgottenException;
-import io.leveret.node.lifecycle.MajorityFinder;
-import io.leveret.node.lifecycle.MemberStatus;
-import io.leveret.node.lifecycle.ProcessState;
-import io.leveret.node.lifecycle.RestartReason;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
@@ -35,33 +27,44 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How a node enters and leaves its cluster on an operator's command, and what it tells other nodes. Any thread. */
-final class MemberCommands implements MemberControl {
+public final class MemberCommands implements MemberControl {
     private static final Logger LOG = LoggerFactory.getLogger(MemberCommands.class);
 
     private static final Duration LEAVE_WITHIN = Duration.ofMinutes(2);
     private static final Duration CONTACT_WITHIN = Duration.ofSeconds(30);
 
     /** The process, which owns the broker. */
-    interface Host {
+    public interface Host {
         /** Null while there is none. */
         @Nullable
-        Broker broker();
+        OpenBroker broker();
 
         /** Runs a command, and keeps the broker from starting meanwhile. Refuses unless it is stopped. */
         <T> T whileStopped(Command<T> command);
 
-        /** Opens a broker for one attempt of {@link Broker#leave}. Within {@link #whileStopped}. */
+        /** Opens a broker for one attempt of {@link ClusterLeave}. Within {@link #whileStopped}. */
         Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException;
+    }
+
+    /** The parts of a broker that answer other nodes, also while it starts. */
+    public interface OpenBroker {
+        RatisMetadataStore store();
+
+        ForceBootWatch forceBoots();
+
+        /** Completes when the broker must be closed and started again. Others may complete it. A blocked start fails. */
+        CompletableFuture<RestartReason> restartReason();
     }
 
     /** Work of an operator's command. */
     @FunctionalInterface
-    interface Command<T> {
+    public interface Command<T> {
         T run() throws IOException, InterruptedException;
     }
 
@@ -76,7 +79,7 @@ final class MemberCommands implements MemberControl {
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
 
-    MemberCommands(
+    public MemberCommands(
             NodeConfig config,
             String version,
             Host host,
@@ -95,7 +98,7 @@ final class MemberCommands implements MemberControl {
     }
 
     /** See {@link NodeControl#forceBoot}. */
-    void forceBoot() {
+    public void forceBoot() {
         host.whileStopped(() -> {
             Optional<Roster> own = entry.stored();
             // It waits only for the cluster that claims it. Its own may have other nodes, so it is not forced.
@@ -148,9 +151,9 @@ final class MemberCommands implements MemberControl {
     @Override
     public void calledBy(NodeName node, String clusterId, @Nullable String control) {
         if (config.standby() == null && unchecked(() -> admission.calledBy(node, clusterId, control))) {
-            Broker running = host.broker();
+            OpenBroker running = host.broker();
             if (running != null) {
-                running.setback()
+                running.restartReason()
                         .complete(RestartReason.of(
                                 "it serves a cluster of its own, but " + node + " counts it as a member"));
             }
@@ -159,13 +162,13 @@ final class MemberCommands implements MemberControl {
 
     @Override
     public PeerOpinion opinionOf(NodeName asking) {
-        Broker running = host.broker();
+        OpenBroker running = host.broker();
         return unchecked(() -> admission.opinionOf(asking, running == null ? null : running.store()));
     }
 
     @Override
     public MajorityReport standing(NodeName asking) {
-        Broker running = host.broker();
+        OpenBroker running = host.broker();
         if (running == null || state.isStarting()) {
             throw new IllegalStateException("the broker does not run");
         }
@@ -179,7 +182,7 @@ final class MemberCommands implements MemberControl {
 
     @Override
     public KnownMembers known() {
-        Broker running = host.broker();
+        OpenBroker running = host.broker();
         return new MemberStatus(config, unchecked(entry::stored).orElse(null), running == null ? null : running.store())
                 .known(state.name(), version, entry.obstacle());
     }
@@ -259,7 +262,7 @@ final class MemberCommands implements MemberControl {
         });
     }
 
-    static <T> T unchecked(Command<T> command) {
+    public static <T> T unchecked(Command<T> command) {
         try {
             return command.run();
         } catch (IOException e) {
