@@ -46,6 +46,16 @@ public record NodeReport(
 
     /** The same report with these queues, and with what is wrong with the node's copies of queues. */
     public NodeReport withQueues(List<QueueReport> led, List<QueueFault> found) {
+        return with(led, found.isEmpty() ? null : found, setAside);
+    }
+
+    /** The same report with the messages that the node has set aside. */
+    public NodeReport with(@Nullable SetAsideSummary summary) {
+        return with(queues, faults, summary);
+    }
+
+    private NodeReport with(
+            @Nullable List<QueueReport> led, @Nullable List<QueueFault> found, @Nullable SetAsideSummary summary) {
         return new NodeReport(
                 node,
                 led,
@@ -62,29 +72,7 @@ public record NodeReport(
                 version,
                 isPaused,
                 totals,
-                found.isEmpty() ? null : found,
-                setAside);
-    }
-
-    /** The same report with the messages that the node has set aside. */
-    public NodeReport with(@Nullable SetAsideSummary summary) {
-        return new NodeReport(
-                node,
-                queues,
-                owners,
-                connections,
-                channels,
-                consumers,
-                traffic,
-                figures,
-                churn,
-                counters,
-                memory,
-                exchanges,
-                version,
-                isPaused,
-                totals,
-                faults,
+                found,
                 summary);
     }
 

@@ -4,13 +4,8 @@ import io.leveret.node.amqp.server.ContentAssembler.Content;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
-import io.leveret.node.amqp.wire.ConfirmMethod;
-import io.leveret.node.amqp.wire.ExchangeMethod;
 import io.leveret.node.amqp.wire.Method;
-import io.leveret.node.amqp.wire.MethodVisitor;
-import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
-import io.leveret.node.amqp.wire.TxMethod;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
@@ -36,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>Closed</em>: the channel has ended, and its number is free.
  * </ul>
  */
-final class AmqpChannel implements ChannelContext, MethodVisitor {
+final class AmqpChannel implements ChannelContext {
     /** The command that ends the channel after all others, when the client has closed its connection. */
     private static final Object LEAVE = new Object();
 
@@ -47,7 +42,7 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
     private final ChannelTransaction transaction;
     private final ChannelPublisher publisher;
     private final ChannelConsumers consumers;
-    private final ChannelTopology topology;
+    private final ChannelDispatch dispatch;
     private final CommandBacklog backlog;
     private State state = State.OPEN;
     private boolean isWaiting;
@@ -68,7 +63,8 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
         consumers = new ChannelConsumers(this, context, counters);
         publisher = new ChannelPublisher(this, context, counters, consumers.replies(), serial);
         transaction = new ChannelTransaction(this, context, publisher, consumers);
-        topology = new ChannelTopology(this, context, publisher, consumers.replies());
+        ChannelTopology topology = new ChannelTopology(this, context, publisher, consumers.replies());
+        dispatch = new ChannelDispatch(this, topology, consumers, publisher, transaction, this::closeByClient);
         usedAtMillis = context.clock().currentTimeMillis();
     }
 
@@ -177,7 +173,7 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
             } else {
                 Method method = (Method) command;
                 currentId = method.id();
-                method.accept(this);
+                method.accept(dispatch);
             }
         } catch (AmqpException
                 | AccessRefusedException
@@ -248,6 +244,15 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
             return;
         }
         write(new ChannelMethod.Close(at.code().code(), at.replyText(), at.classId(), at.methodId()));
+    }
+
+    private void closeByClient() {
+        end(State.CLOSED);
+        // At the end of this batch the queues get their unacked messages back. Then other connections may find them.
+        context.executor().atEndOfBatch(() -> {
+            write(new ChannelMethod.CloseOk());
+            context.control().released(number);
+        });
     }
 
     /** The connection ends: closes the channel without telling the client. */
@@ -349,152 +354,5 @@ final class AmqpChannel implements ChannelContext, MethodVisitor {
                 publisher.copies(),
                 counters.deliveries(),
                 consumers.statistics());
-    }
-
-    @Override
-    public void onChannelOpen(ChannelMethod.Open method) {
-        throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
-    }
-
-    @Override
-    public void onChannelFlow(ChannelMethod.Flow method) {
-        if (!method.isActive()) {
-            throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "active=false");
-        }
-        send(new ChannelMethod.FlowOk(true));
-    }
-
-    @Override
-    public void onChannelClose(ChannelMethod.Close method) {
-        end(State.CLOSED);
-        // At the end of this batch the queues get their unacked messages back. Then other connections may find them.
-        context.executor().atEndOfBatch(() -> {
-            write(new ChannelMethod.CloseOk());
-            context.control().released(number);
-        });
-    }
-
-    @Override
-    public void onExchangeDeclare(ExchangeMethod.Declare method) {
-        topology.declareExchange(method);
-    }
-
-    @Override
-    public void onExchangeDelete(ExchangeMethod.Delete method) {
-        topology.deleteExchange(method);
-    }
-
-    @Override
-    public void onExchangeBind(ExchangeMethod.Bind method) {
-        topology.bindExchange(method);
-    }
-
-    @Override
-    public void onExchangeUnbind(ExchangeMethod.Unbind method) {
-        topology.unbindExchange(method);
-    }
-
-    @Override
-    public void onQueueDeclare(QueueMethod.Declare method) {
-        topology.declareQueue(method);
-    }
-
-    @Override
-    public void onQueueBind(QueueMethod.Bind method) {
-        topology.bindQueue(method);
-    }
-
-    @Override
-    public void onQueueUnbind(QueueMethod.Unbind method) {
-        topology.unbindQueue(method);
-    }
-
-    @Override
-    public void onQueuePurge(QueueMethod.Purge method) {
-        topology.purgeQueue(method);
-    }
-
-    @Override
-    public void onQueueDelete(QueueMethod.Delete method) {
-        topology.deleteQueue(method);
-    }
-
-    @Override
-    public void onBasicQos(BasicMethod.Qos method) {
-        consumers.qos(method);
-    }
-
-    @Override
-    public void onBasicConsume(BasicMethod.Consume method) {
-        consumers.consume(method);
-    }
-
-    @Override
-    public void onBasicCancel(BasicMethod.Cancel method) {
-        consumers.cancel(method);
-    }
-
-    @Override
-    public void onBasicPublish(BasicMethod.Publish method) {
-        throw new IllegalStateException("a publish without its content");
-    }
-
-    @Override
-    public void onBasicGet(BasicMethod.Get method) {
-        consumers.get(method);
-    }
-
-    @Override
-    public void onBasicAck(BasicMethod.Ack method) {
-        consumers.ack(method);
-    }
-
-    @Override
-    public void onBasicReject(BasicMethod.Reject method) {
-        consumers.reject(method);
-    }
-
-    @Override
-    public void onBasicNack(BasicMethod.Nack method) {
-        consumers.nack(method);
-    }
-
-    @Override
-    public void onBasicRecover(BasicMethod.Recover method) {
-        consumers.recover(method.isRequeue());
-        send(new BasicMethod.RecoverOk());
-    }
-
-    @Override
-    public void onBasicRecoverAsync(BasicMethod.RecoverAsync method) {
-        consumers.recover(method.isRequeue());
-    }
-
-    @Override
-    public void onConfirmSelect(ConfirmMethod.Select method) {
-        publisher.select();
-        if (!method.isNoWait()) {
-            send(new ConfirmMethod.SelectOk());
-        }
-    }
-
-    @Override
-    public void onTxSelect(TxMethod.Select method) {
-        transaction.select();
-    }
-
-    @Override
-    public void onTxCommit(TxMethod.Commit method) {
-        transaction.commit();
-    }
-
-    @Override
-    public void onTxRollback(TxMethod.Rollback method) {
-        transaction.rollback();
-    }
-
-    @Override
-    public void onUnexpected(Method method) {
-        throw AmqpException.connection(ReplyCode.COMMAND_INVALID, "unimplemented method");
     }
 }

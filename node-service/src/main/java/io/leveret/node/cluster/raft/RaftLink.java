@@ -210,26 +210,6 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         return information.isLeader() ? self : information.getLeaderId();
     }
 
-    /** See {@link LeaderAppends} and {@link RaftAddresses}. */
-    void mendAppends(long nowNanos) {
-        RaftServer.Division division = division();
-        if (division == null) {
-            return;
-        }
-
-        LeaderAppends.repeatVoters(division);
-        if (leader() != null) {
-            addresses.update(division.getRaftConf().getCurrentPeers());
-        }
-        if (LeaderAppends.hasLearner(division)) {
-            nudge();
-        }
-        if (LeaderAppends.haveEnded(division) && stepDown(nowNanos)) {
-            LOG.warn(
-                    "this node no longer sends the metadata log to all others, so another one becomes the Raft leader");
-        }
-    }
-
     /** The voters as far as this node knows. */
     Collection<RaftPeer> members() {
         RaftServer.Division division = division();
@@ -467,6 +447,10 @@ final class RaftLink implements RaftCalls, AutoCloseable {
             LOG.warn("cannot give up the Raft leadership yet", e);
         }
         return true;
+    }
+
+    RaftAddresses addresses() {
+        return addresses;
     }
 
     Candidacy candidacy() {

@@ -7,9 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What Ratis does not do by itself: it repairs its appends, counts commands for the next snapshot, and keeps the leadership away from witnesses. One thread. */
 final class RaftUpkeep {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftUpkeep.class);
     private static final long APART_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(1);
@@ -31,13 +35,33 @@ final class RaftUpkeep {
             return;
         }
         lastStep = now;
-        raft.mendAppends(now);
+        mendAppends(raft, now);
         successorOfWitness(image).ifPresent(successor -> raft.handOver(successor, now));
         if (snapshotIndex < 0) {
             snapshotIndex = image.index();
         } else if (image.index() - snapshotIndex >= snapshotCommands) {
             snapshotIndex = image.index();
             raft.takeSnapshot();
+        }
+    }
+
+    /** See {@link LeaderAppends} and {@link RaftAddresses}. */
+    static void mendAppends(RaftLink raft, long nowNanos) {
+        RaftServer.Division division = raft.division();
+        if (division == null) {
+            return;
+        }
+
+        LeaderAppends.repeatVoters(division);
+        if (raft.leader() != null) {
+            raft.addresses().update(division.getRaftConf().getCurrentPeers());
+        }
+        if (LeaderAppends.hasLearner(division)) {
+            raft.nudge();
+        }
+        if (LeaderAppends.haveEnded(division) && raft.stepDown(nowNanos)) {
+            LOG.warn(
+                    "this node no longer sends the metadata log to all others, so another one becomes the Raft leader");
         }
     }
 

@@ -64,16 +64,16 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
     private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
-    private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
+
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
     private final KnownCommits commits = new KnownCommits(this::wake);
     private final RaftLink raft;
     private final GroupFormation formation;
     private final RaftProposer proposer;
     private final BarrierReads reads;
-    private final MajorityWatch majority;
+    private final MajorityKeeper majority;
     private volatile @Nullable Worker worker;
-    private @Nullable CompletableFuture<@Nullable Void> catchingUp;
+
     private final RaftUpkeep upkeep;
     private final VoterRemoval removal;
     private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
@@ -83,7 +83,6 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             () -> CompletableFuture.completedFuture(Outcome.UPDATED);
     private volatile Consumer<AuthoredChange> ownChanges = change -> {};
     private volatile boolean isClosing;
-    private volatile boolean isSuspended;
 
     /**
      * Opens the data and binds the address. Sends nothing before {@link #start}.
@@ -122,7 +121,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.formation = new GroupFormation(settings, generation, raft, begun);
         this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
         this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
-        this.majority = new MajorityWatch(settings.pauseAfter(), clock.nanoTime());
+        this.majority = new MajorityKeeper(
+                raft, reads, new MajorityWatch(settings.pauseAfter(), clock.nanoTime()), this::caughtUp);
     }
 
     /**
@@ -174,7 +174,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         if (election.isPending() && election.isDue(now, settings.node(), raftLeader(), voters())) {
             raft.candidacy().standNow();
         }
-        watchMajority(now);
+        majority.step(now);
         boolean isCalm = majority.hasMajority() && raft.leader() != null && !election.isPending();
         long wait = sooner(isCalm ? CALM_NANOS : BUSY_NANOS, proposer.step(now));
         wait = sooner(wait, commits.step(raft.division(), formation.generation(), reads, now));
@@ -202,7 +202,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      * @param isSuspendedNow false: the node catches up with the majority, and belongs to it again
      */
     public void suspend(boolean isSuspendedNow) {
-        isSuspended = isSuspendedNow;
+        majority.suspend(isSuspendedNow);
         wake();
     }
 
@@ -212,42 +212,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return voters - 1 > voters / 2;
     }
 
-    private void staySuspended(long now) {
-        if (majority.isLeft()) {
-            majorityListeners.forEach(MajorityListener::majorityLost);
-        }
-        // A read that was begun before proves nothing about the time after.
-        catchingUp = null;
-        raft.stepDown(now);
-    }
-
-    private void watchMajority(long now) {
-        if (isSuspended) {
-            staySuspended(now);
-            return;
-        }
-        boolean seesLeader = raft.leader() != null;
-        if (majority.isLostBy(now, seesLeader)) {
-            majorityListeners.forEach(MajorityListener::majorityLost);
-        }
-        CompletableFuture<@Nullable Void> read = catchingUp;
-        if (read != null && read.isDone()) {
-            catchingUp = null;
-            if (!read.isCompletedExceptionally()) {
-                majorityFound(now);
-            }
-        } else if (read == null && seesLeader && !majority.hasMajority()) {
-            catchingUp = reads.ask(now);
-        }
-    }
-
-    private void majorityFound(long now) {
-        boolean isFound = majority.isFoundBy(now);
+    /** Finishes the start, once this node has caught up with a majority. Returns whether it had started before. */
+    private boolean caughtUp() {
         if (started.isDone()) {
-            if (isFound) {
-                majorityListeners.forEach(MajorityListener::majorityBack);
-            }
-            return;
+            return true;
         }
         try {
             BootCheck.whenCaughtUp(settings, identity, image, formation.hadLog());
@@ -255,6 +223,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         } catch (IOException e) {
             started.completeExceptionally(e);
         }
+        return false;
     }
 
     /**
@@ -435,7 +404,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public void addMajorityListener(MajorityListener listener) {
-        majorityListeners.add(listener);
+        majority.addListener(listener);
     }
 
     @Override

@@ -91,7 +91,7 @@ class RaftLinkTest {
                 each.start();
             }
             await().until(() -> {
-                links.forEach(each -> each.mendAppends(0));
+                links.forEach(each -> RaftUpkeep.mendAppends(each, 0));
                 return links.stream().anyMatch(each -> each.division().getInfo().isLeaderReady());
             });
             assertThat(isLost).isTrue();
