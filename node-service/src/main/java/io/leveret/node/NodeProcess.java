@@ -206,7 +206,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
 
     private void giveUp(Broker failed) throws IOException {
         RestartReason restartReason = failed.restartReason().join();
-        LOG.warn("the broker starts again: {}", restartReason.why());
+        LOG.warn("restarting the broker: {}", restartReason.why());
         broker = null;
         failed.abandon();
         ownData.change(() -> folder.prepareAfter(restartReason, failed.known(), failed.heldAtStart()));
@@ -257,7 +257,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
      * standby has that time while it waits.
      */
     private void rehearse() {
-        LOG.info("rehearsing the start on an empty folder");
+        LOG.info("warming up the standby with a start on an empty folder");
         try {
             Path empty = Files.createTempDirectory("leveret-rehearsal");
             try {
@@ -273,9 +273,9 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
             } finally {
                 FileTree.delete(empty);
             }
-            LOG.info("the rehearsal is over");
+            LOG.info("the standby is warmed up");
         } catch (IOException | ExecutionException e) {
-            LOG.warn("the start could not be rehearsed, so a takeover will take longer: {}", e.toString());
+            LOG.warn("standby warm-up failed, so a takeover will take longer: {}", e.toString());
         } catch (InterruptedException e) {
             Interruption.keep();
         }

@@ -63,7 +63,7 @@ public final class Training {
             NodeLog.configure("info", "");
             run(Path.of(arguments[0]), 1);
         } catch (Exception e) {
-            LOG.error("the training has failed", e);
+            LOG.error("the CDS training run failed", e);
             status = 1;
         }
         Runtime.getRuntime().halt(status);

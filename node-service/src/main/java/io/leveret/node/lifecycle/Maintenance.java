@@ -84,7 +84,10 @@ public final class Maintenance implements MetadataListener {
                     .filter(each -> each.isLedBy(store.localNode()))
                     .map(QueuePlacement::queue)
                     .toList();
-            LOG.info("this node is drained of {} leaders and {} connections", ledBefore.size(), connections.size());
+            LOG.info(
+                    "maintenance mode: draining {} queue leaders and {} connections",
+                    ledBefore.size(),
+                    connections.size());
             closeSome();
         } else if (!isDraining && tick != null) {
             LOG.info("this node is revived, and accepts clients");

@@ -50,7 +50,7 @@ public final class SyncBeforeStop {
                     return;
                 }
                 if (!queue.equals(logged)) {
-                    LOG.info("the stop waits until a mirror of {} is in sync", queue);
+                    LOG.info("shutdown waits until a mirror of {} is in sync", queue);
                     logged = queue;
                 }
                 Pause.millis(LOOK_MILLIS);

@@ -131,7 +131,7 @@ public final class DiskDeadline implements AutoCloseable {
                     Duration.ofNanos(deadlineNanos).toSeconds());
         } else if (isHanging && awake - lastSlow >= deadlineNanos / CALM_PART) {
             change(false);
-            LOG.warn("the disk answers again");
+            LOG.warn("disk is responsive again");
         }
     }
 

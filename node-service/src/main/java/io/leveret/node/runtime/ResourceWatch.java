@@ -94,7 +94,7 @@ public final class ResourceWatch implements AutoCloseable {
         try {
             freeBytes = space.freeBytes();
         } catch (IOException e) {
-            LOG.warn("cannot ask for the free disk space", e);
+            LOG.warn("cannot read the free disk space", e);
             return;
         }
         long limit = lowBytes;

@@ -41,7 +41,7 @@ public final class DefinitionEvents {
             executor.execute(() -> publish(change));
         } catch (RejectedExecutionException tooMany) {
             if (dropped.getAndIncrement() == 0) {
-                LOG.warn("events of changed definitions are dropped: too many wait");
+                LOG.warn("definition events are dropped: the backlog is full");
             }
         }
     }

@@ -244,7 +244,7 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
     private void hold(InFlight deadLetter) {
         long delay = Math.min(RETRY_NANOS_MAX, RETRY_NANOS_MIN << Math.min(deadLetter.tries, 16));
         if (deadLetter.tries++ == 0) {
-            LOG.info("no queue takes a dead letter of {}: it is published again later", queue);
+            LOG.info("no queue accepts a dead letter of {}; retrying later", queue);
         }
         executor.schedule(
                 () -> {

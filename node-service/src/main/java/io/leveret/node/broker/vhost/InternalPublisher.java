@@ -86,7 +86,7 @@ final class InternalPublisher implements Publisher {
             if (unansweredBytes.addAndGet(-publish.bytes) == 0) {
                 long lost = dropped.getAndSet(0);
                 if (lost > 0) {
-                    LOG.warn("{} messages of the broker itself were dropped", lost);
+                    LOG.warn("{} trace or event messages were dropped", lost);
                 }
             }
         }

@@ -80,7 +80,7 @@ public final class FeatureKeeper implements AutoCloseable {
             if (!enabled.equals(stored)) {
                 file.add(enabled);
                 stored = enabled;
-                LOG.info("these feature flags are on: {}", enabled);
+                LOG.info("enabled feature flags: {}", enabled);
             }
             return true;
         } catch (IOException e) {

@@ -46,11 +46,11 @@ final class MemberList {
         List<Member> appeared = new ArrayList<>(now.values());
         appeared.removeAll(before.values());
         for (Member each : vanished) {
-            LOG.warn("node {} is no longer seen", each.node());
+            LOG.warn("membership: node {} is unreachable", each.node());
             listeners.forEach(listener -> listener.vanished(each));
         }
         for (Member each : appeared) {
-            LOG.info("node {} is seen", each.node());
+            LOG.info("membership: node {} is reachable", each.node());
             if (each.tickSeconds() != tickSeconds) {
                 LOG.warn(
                         "node {} has net_ticktime {} and this node {}: they should be equal",

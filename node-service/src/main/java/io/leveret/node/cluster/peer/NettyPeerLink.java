@@ -217,7 +217,7 @@ final class NettyPeerLink implements PeerLink {
             close("it has received " + its.received() + " bytes, which cannot be");
             return false;
         }
-        LOG.info("link {} to {} goes on", number(), peer);
+        LOG.info("link {} to {} resumed", number(), peer);
         sent.again(this::write);
         services.listeners().forEach(each -> each.resumed(this));
         pump();

@@ -320,7 +320,7 @@ public final class PlacementController implements AutoCloseable {
                 leads.add(lead.of(placement));
             } else if (step instanceof PlacementStep.Force force) {
                 LOG.warn(
-                        "queue {} goes on with what is left of it: its last whole copy was wiped or forgotten",
+                        "queue {} continues with an incomplete replica: its last complete one was wiped or forgotten",
                         placement.queue());
                 await(store.propose(force.of(placement)), List.of(placement.incarnation()));
             }

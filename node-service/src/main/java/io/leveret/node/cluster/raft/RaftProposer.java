@@ -103,7 +103,7 @@ final class RaftProposer {
         if (waitingCount.incrementAndGet() > WAITING_MAX) {
             waitingCount.decrementAndGet();
             pending.answer.completeExceptionally(
-                    new DefinitionsUnavailableException("too many changes wait for the cluster's agreement"));
+                    new DefinitionsUnavailableException("too many metadata changes are pending"));
         } else {
             waiting.add(pending);
             if (isClosed) {
@@ -136,8 +136,8 @@ final class RaftProposer {
         underWay.forEach((number, pending) -> {
             if (pending.deadline - now <= 0) {
                 underWay.remove(number);
-                pending.answer.completeExceptionally(new DefinitionsUnavailableException(
-                        "the cluster did not agree in time; the change may still take effect"));
+                pending.answer.completeExceptionally(
+                        new DefinitionsUnavailableException("the metadata change timed out; it may still take effect"));
             } else if (pending.nextAttempt - now <= 0) {
                 due.add(pending);
             }

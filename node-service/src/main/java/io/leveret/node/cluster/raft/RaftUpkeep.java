@@ -60,8 +60,7 @@ final class RaftUpkeep {
             raft.nudge();
         }
         if (LeaderAppends.haveEnded(division) && raft.stepDown(nowNanos)) {
-            LOG.warn(
-                    "this node no longer sends the metadata log to all others, so another one becomes the Raft leader");
+            LOG.warn("Raft log replication to a follower has stopped; transferring the Raft leadership");
         }
     }
 

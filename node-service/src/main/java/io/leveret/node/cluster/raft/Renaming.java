@@ -92,7 +92,7 @@ public record Renaming(NodeName from, NodeName to) {
         }
         if (settings.voters().size() == 2) {
             throw new IOException(
-                    "the other node is no majority without this one. Add a third node or a witness first");
+                    "the other node would have no majority without this one. Add a third node or a witness first");
         }
         checkPolicies(image);
         RecordWriter out = new RecordWriter();

@@ -76,7 +76,7 @@ record DamagedReplicas(Map<Long, String> reasons, boolean isWhole) {
                             : "The copies on " + others + " bring what is missing");
         }
         if (queues.size() > NAMED_MAX) {
-            LOG.error("{} more queues are concerned", queues.size() - NAMED_MAX);
+            LOG.error("{} more queues are affected", queues.size() - NAMED_MAX);
         }
     }
 }

@@ -120,7 +120,7 @@ public final class ControlServlet extends HttpServlet {
             throw new ControlRefusal(413, "too_large", "the body has more than " + BODY_BYTES_MAX + " bytes");
         }
         if (length > SMALL_BODY_BYTES && !share.take(length)) {
-            throw ControlRefusal.unavailable("other requests take the memory for bodies");
+            throw ControlRefusal.unavailable("too many large requests are in progress");
         }
         byte[] body = request.getInputStream().readNBytes((int) length);
         if (!ControlSignature.digest(body).equals(digest)) {

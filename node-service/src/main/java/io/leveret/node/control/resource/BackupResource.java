@@ -106,7 +106,7 @@ public final class BackupResource {
                 .mapToLong(each -> each.message().memoryBytes())
                 .sum();
         if (!request.memory().take(bytes)) {
-            throw ControlRefusal.unavailable("other requests take the memory for bodies");
+            throw ControlRefusal.unavailable("too many large requests are in progress");
         }
         QueueDefinition definition = scope.store().image().queue(queue.queue());
         boolean isForDelays = definition != null && DelayQueue.isOne(definition);
