@@ -5,12 +5,12 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.view.BindingView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -37,7 +37,7 @@ class BindingApi {
     @GetMapping("/bindings")
     Object bindings(HttpServletRequest request, SignedInUser user) {
         List<BindingView> bindings = queries.list(ControlPath.of("bindings"), BindingView.class);
-        return ListQuery.whole(request).apply(Visible.in(bindings, BindingView::vhost, user::maySee));
+        return ListQuery.whole(request).apply(VhostFilter.in(bindings, BindingView::vhost, user::maySee));
     }
 
     @GetMapping("/bindings/{vhost}")
@@ -66,7 +66,7 @@ class BindingApi {
         JsonBody binding = JsonBody.of(body);
         BindingDeclaration declaration =
                 new BindingDeclaration(binding.text("routing_key", ""), binding.object("arguments"));
-        return Answers.of(commands.apply(BindingMutations.bind(vhost, source, kind, destination, declaration)));
+        return ApiResponses.of(commands.apply(BindingMutations.bind(vhost, source, kind, destination, declaration)));
     }
 
     @GetMapping("/bindings/{vhost}/e/{source}/{kind:[eq]}/{destination}/{key}")
@@ -89,6 +89,6 @@ class BindingApi {
             @PathVariable String kind,
             @PathVariable String destination,
             @PathVariable String key) {
-        return Answers.of(commands.apply(BindingMutations.unbind(vhost, source, kind, destination, key)));
+        return ApiResponses.of(commands.apply(BindingMutations.unbind(vhost, source, kind, destination, key)));
     }
 }

@@ -1,6 +1,6 @@
 package io.leveret.admin.connection;
 
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 
@@ -12,7 +12,7 @@ public record ChannelRow(ChannelView channel) {
 
     /** Messages per second, as a cell shows them. */
     public String rate(MessageStats.Counter counter) {
-        return Words.rate(perSecond(counter));
+        return Formats.rate(perSecond(counter));
     }
 
     double perSecond(MessageStats.Counter counter) {

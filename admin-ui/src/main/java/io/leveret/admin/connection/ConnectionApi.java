@@ -6,10 +6,10 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiAccess;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
 import io.leveret.model.view.ChannelView;
@@ -103,7 +103,7 @@ class ConnectionApi {
         if (!user.isAdministrator() && !user.name().equals(connection.user())) {
             throw ApiAccess.denied("User not authorised to access object");
         }
-        return Answers.of(commands.apply(ConnectionMutations.close(connection, reason)));
+        return ApiResponses.of(commands.apply(ConnectionMutations.close(connection, reason)));
     }
 
     @GetMapping("/connections/{name}/channels")

@@ -6,10 +6,10 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.ColumnChoice;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.page.Question;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
@@ -38,7 +38,7 @@ class ConnectionPages {
     }
 
     @GetMapping("/connections")
-    String connections(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
+    String connections(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<ConnectionRow> rows = visible(frame).stream()
                 .map(connection -> new ConnectionRow(connection, clock))
                 .toList();
@@ -52,13 +52,13 @@ class ConnectionPages {
             @RequestParam String close,
             @RequestParam(defaultValue = "") String reason,
             @RequestParam Map<String, String> fields,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         ConnectionView connection = queries.get(ControlPath.of("connections", close), ConnectionView.class);
         if (!connection.user().equals(frame.user().name())) {
             NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
         }
-        Question.of(
+        Confirmation.of(
                         "Close connection " + close + " of " + connection.user() + "?",
                         "Its exclusive queues are deleted with their messages, and so are auto-delete queues that lose "
                                 + "their last consumer. Other unacked messages go back to their queues.",
@@ -76,7 +76,7 @@ class ConnectionPages {
     }
 
     @GetMapping("/channels")
-    String channels(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
+    String channels(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<ChannelRow> channels = queries.list(ControlPath.of("channels"), ChannelView.class).stream()
                 .filter(channel -> isVisible(frame, channel.vhost(), channel.user()))
                 .map(ChannelRow::new)
@@ -86,13 +86,13 @@ class ConnectionPages {
         return "connection/channels";
     }
 
-    private List<ConnectionView> visible(Frame frame) {
+    private List<ConnectionView> visible(PageFrame frame) {
         return queries.list(ControlPath.of("connections"), ConnectionView.class).stream()
                 .filter(connection -> isVisible(frame, connection.vhost(), connection.user()))
                 .toList();
     }
 
-    private static boolean isVisible(Frame frame, String vhost, String user) {
+    private static boolean isVisible(PageFrame frame, String vhost, String user) {
         boolean isOwn = frame.user().has(Tag.MONITORING) || frame.user().name().equals(user);
         return isOwn && (frame.vhost().isEmpty() || frame.vhost().equals(vhost));
     }

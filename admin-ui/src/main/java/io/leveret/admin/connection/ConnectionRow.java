@@ -1,7 +1,7 @@
 package io.leveret.admin.connection;
 
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.Rate;
@@ -22,15 +22,15 @@ public record ConnectionRow(ConnectionView connection, Clock clock) {
     }
 
     public String bytesReceived() {
-        return Words.bytes(connection.bytesReceived());
+        return Formats.bytes(connection.bytesReceived());
     }
 
     public String bytesSent() {
-        return Words.bytes(connection.bytesSent());
+        return Formats.bytes(connection.bytesSent());
     }
 
     public String pending() {
-        return Words.bytes(connection.sendPending());
+        return Formats.bytes(connection.sendPending());
     }
 
     public String heartbeat() {
@@ -76,14 +76,14 @@ public record ConnectionRow(ConnectionView connection, Clock clock) {
     }
 
     public String since() {
-        return Words.time(Instant.ofEpochMilli(connection.connectedAt()));
+        return Formats.time(Instant.ofEpochMilli(connection.connectedAt()));
     }
 
     public String age() {
-        return Words.duration(Duration.ofMillis(clock.millis() - connection.connectedAt()));
+        return Formats.duration(Duration.ofMillis(clock.millis() - connection.connectedAt()));
     }
 
     private static String perSecond(@Nullable Rate rate) {
-        return rate == null ? Words.UNKNOWN : Words.bytes(Math.round(rate.rate())) + "/s";
+        return rate == null ? Formats.UNKNOWN : Formats.bytes(Math.round(rate.rate())) + "/s";
     }
 }

@@ -4,11 +4,11 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.ObjectCharts;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
@@ -38,14 +38,14 @@ class DetailPages {
         static PublishedRow of(ChannelView.Publishing publishing) {
             ChannelView.ExchangeReference exchange = publishing.exchange();
             return new PublishedRow(
-                    Words.exchange(exchange.name()),
+                    Formats.exchange(exchange.name()),
                     Paths.exchange(exchange.vhost(), exchange.name()),
-                    Words.number(publishing.stats().total(MessageStats.Counter.PUBLISH)));
+                    Formats.number(publishing.stats().total(MessageStats.Counter.PUBLISH)));
         }
     }
 
     @GetMapping("/connections/{name}")
-    String connection(@PathVariable String name, @ModelAttribute("frame") Frame frame, Model model) {
+    String connection(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         ConnectionView connection = queries.get(ControlPath.of("connections", name), ConnectionView.class);
         unlessOwn(frame, connection.user());
         List<ChannelView> channels = queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class);
@@ -58,11 +58,11 @@ class DetailPages {
     }
 
     @GetMapping("/channels/{name}")
-    String channel(@PathVariable String name, @ModelAttribute("frame") Frame frame, Model model) {
+    String channel(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         ChannelView channel = queries.get(ControlPath.of("channels", name), ChannelView.class);
         unlessOwn(frame, channel.user());
         model.addAttribute("one", channel);
-        model.addAttribute("counts", Counted.of(channel.messageStats()));
+        model.addAttribute("counts", CounterRow.of(channel.messageStats()));
         model.addAttribute("consumers", channel.consumerDetails() == null ? List.of() : channel.consumerDetails());
         List<ChannelView.Publishing> publishes = channel.publishes();
         model.addAttribute(
@@ -74,7 +74,7 @@ class DetailPages {
         return "connection/channel";
     }
 
-    private static void unlessOwn(Frame frame, String user) {
+    private static void unlessOwn(PageFrame frame, String user) {
         if (!frame.user().name().equals(user)) {
             NoAccessException.unless(frame.user(), Tag.MONITORING);
         }

@@ -3,11 +3,11 @@ package io.leveret.admin.definitions;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.model.view.DefinitionsView;
@@ -38,7 +38,7 @@ class DefinitionsApi {
     }
 
     @GetMapping("/definitions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> export(
             @RequestParam(required = false) @Nullable String download, HttpServletRequest request) {
         DefinitionsView definitions = queries.get(ControlPath.of("definitions"), DefinitionsView.class);
@@ -46,7 +46,7 @@ class DefinitionsApi {
     }
 
     @GetMapping("/definitions/{vhost}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> export(
             @PathVariable String vhost,
             @RequestParam(required = false) @Nullable String download,
@@ -56,31 +56,32 @@ class DefinitionsApi {
     }
 
     @PostMapping({"/definitions", "/definitions/{vhost}"})
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> load(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestBody(required = false) byte @Nullable [] body,
             HttpServletRequest request) {
-        Upload upload = new Upload(
+        DefinitionsUpload upload = new DefinitionsUpload(
                 vhost == null ? "" : vhost,
                 JsonBody.packed(body, "failed_to_parse_json").fields());
         if (isOn(request, "dry-run") || isOn(request, "dry_run")) {
             return ResponseEntity.ok(upload.dryRun(queries));
         }
-        return Answers.of(commands.apply(isOn(request, "report") ? upload.reportedImport() : upload.plainImport()));
+        return ApiResponses.of(
+                commands.apply(isOn(request, "report") ? upload.reportedImport() : upload.plainImport()));
     }
 
     @GetMapping("/imports")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     List<ImportProgress> imports() {
-        return Upload.underWay(queries);
+        return DefinitionsUpload.underWay(queries);
     }
 
     /** The upload of a web form or of {@code curl -F}. The part with the file may have any name. */
     @PostMapping(
             path = {"/definitions", "/definitions/{vhost}"},
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> upload(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestParam Map<String, MultipartFile> files,

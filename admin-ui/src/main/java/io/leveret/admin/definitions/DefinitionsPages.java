@@ -4,13 +4,13 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.ApiProblem;
 import io.leveret.admin.web.api.JsonBody;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.ImportReport;
@@ -43,22 +43,24 @@ class DefinitionsPages {
     }
 
     @GetMapping("/definitions")
-    @Needs(Tag.ADMINISTRATOR)
-    String page(@ModelAttribute("frame") Frame frame, Model model, SignedInUser user, HttpServletResponse response) {
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String page(
+            @ModelAttribute("frame") PageFrame frame, Model model, SignedInUser user, HttpServletResponse response) {
         model.addAllAttributes(background.takeOutcome(user.name()));
         boolean isAwaited = background.isAwaitedBy(user.name());
         if (isAwaited) {
             response.setIntHeader("Refresh", REFRESH_SECONDS);
         }
         model.addAttribute("awaited", isAwaited);
-        model.addAttribute("imports", Upload.underWay(queries));
+        model.addAttribute("imports", DefinitionsUpload.underWay(queries));
         model.addAttribute("vhosts", frame.vhosts());
         return "definitions/page";
     }
 
     @GetMapping(path = "/definitions/export", produces = "application/json")
-    @Needs(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> export(@RequestParam(defaultValue = "") String of, @ModelAttribute("frame") Frame frame) {
+    @RequiresTag(Tag.ADMINISTRATOR)
+    ResponseEntity<Object> export(
+            @RequestParam(defaultValue = "") String of, @ModelAttribute("frame") PageFrame frame) {
         ControlPath path = of.isEmpty() ? ControlPath.of("definitions") : ControlPath.of("definitions", of);
         String name = (frame.clusterName() + (of.isEmpty() ? "" : "-" + of)).replaceAll("[^A-Za-z0-9._-]", "_");
         return ResponseEntity.ok()
@@ -67,12 +69,12 @@ class DefinitionsPages {
     }
 
     @PostMapping("/definitions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String load(
             @RequestParam MultipartFile file,
             @RequestParam(defaultValue = "") String into,
             @RequestParam(name = "dry-run", defaultValue = "false") boolean isDryRun,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             SignedInUser user,
             RedirectAttributes flash)
             throws IOException {
@@ -86,7 +88,7 @@ class DefinitionsPages {
 
     private Map<String, Object> outcome(String name, byte[] file, String into, boolean isDryRun) {
         try {
-            Upload upload = new Upload(
+            DefinitionsUpload upload = new DefinitionsUpload(
                     into, JsonBody.packed(file, "the file is not JSON").fields());
             ImportReport report = isDryRun ? upload.dryRun(queries) : imported(upload);
             String done = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
@@ -105,7 +107,7 @@ class DefinitionsPages {
         }
     }
 
-    private ImportReport imported(Upload upload) {
+    private ImportReport imported(DefinitionsUpload upload) {
         return Json.view(Json.parse(commands.apply(upload.reportedImport()).body()), ImportReport.class);
     }
 }

@@ -5,15 +5,15 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.CommandAnswer;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.control.PublishRequest;
 import io.leveret.model.view.BindingView;
@@ -45,7 +45,7 @@ class ExchangeApi {
     @GetMapping("/exchanges")
     Object exchanges(HttpServletRequest request, SignedInUser user) {
         List<ExchangeView> exchanges = queries.list(ControlPath.of("exchanges"), ExchangeView.class);
-        return ListQuery.of(request).apply(Visible.in(exchanges, ExchangeView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.in(exchanges, ExchangeView::vhost, user::maySee));
     }
 
     @GetMapping("/exchanges/{vhost}")
@@ -71,7 +71,7 @@ class ExchangeApi {
                 exchange.bool("auto_delete", false),
                 exchange.bool("internal", false),
                 exchange.object("arguments"));
-        return Answers.of(commands.apply(ExchangeMutations.declare(vhost, name, declaration)));
+        return ApiResponses.of(commands.apply(ExchangeMutations.declare(vhost, name, declaration)));
     }
 
     @DeleteMapping("/exchanges/{vhost}/{name}")
@@ -79,7 +79,7 @@ class ExchangeApi {
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestParam(name = "if-unused", defaultValue = "false") String ifUnused) {
-        return Answers.of(commands.apply(ExchangeMutations.delete(vhost, name, "true".equals(ifUnused))));
+        return ApiResponses.of(commands.apply(ExchangeMutations.delete(vhost, name, "true".equals(ifUnused))));
     }
 
     @GetMapping("/exchanges/{vhost}/{name}/bindings/source")
@@ -103,7 +103,7 @@ class ExchangeApi {
     /** Two slashes name the default exchange, whose name is empty. */
     @PostMapping("/exchanges/{vhost}//publish")
     ResponseEntity<Object> publish(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
-        return published(vhost, Words.DEFAULT_EXCHANGE, body);
+        return published(vhost, Formats.DEFAULT_EXCHANGE, body);
     }
 
     private ResponseEntity<Object> published(String vhost, String name, byte @Nullable [] body) {

@@ -4,11 +4,11 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.view.BindingView;
@@ -41,7 +41,8 @@ class ExchangeDeletion {
     }
 
     @GetMapping(PATH)
-    String ask(@RequestParam String in, @RequestParam String name, @ModelAttribute("frame") Frame frame, Model model) {
+    String ask(
+            @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         NoAccessException.unlessVisible(frame.user(), in);
         ExchangeView exchange = queries.get(ExchangeMutations.path(in, name), ExchangeView.class);
         Bindings bindings = bindings(in, name);
@@ -50,8 +51,8 @@ class ExchangeDeletion {
         model.addAttribute("back", Paths.exchange(in, name));
         model.addAttribute("bindings", bindings.first());
         model.addAttribute("count", bindings.size());
-        model.addAttribute("lost", Words.count(bindings.size(), "binding"));
-        model.addAttribute("publishers", Words.count(publishers == null ? 0 : publishers.size(), "open channel"));
+        model.addAttribute("lost", Formats.count(bindings.size(), "binding"));
+        model.addAttribute("publishers", Formats.count(publishers == null ? 0 : publishers.size(), "open channel"));
         return "exchange/delete";
     }
 
@@ -61,7 +62,7 @@ class ExchangeDeletion {
             @RequestParam String in,
             @RequestParam String name,
             @RequestParam(defaultValue = "0") int seen,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
         try {
@@ -73,7 +74,7 @@ class ExchangeDeletion {
             commands.apply(ExchangeMutations.delete(in, name, count == 0));
             flash.addFlashAttribute(
                     "done",
-                    "Exchange " + name + " in " + in + " is deleted, with " + Words.count(count, "binding") + ".");
+                    "Exchange " + name + " in " + in + " is deleted, with " + Formats.count(count, "binding") + ".");
             flash.addFlashAttribute("doneLink", Paths.history("exchange", in, name));
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());

@@ -10,16 +10,16 @@ import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.form.FormFaultException;
 import io.leveret.admin.web.form.FormMessage;
 import io.leveret.admin.web.form.FormPairs;
-import io.leveret.admin.web.form.TypedForm;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.form.SubmittedForm;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
-import io.leveret.admin.web.page.Question;
 import io.leveret.admin.web.page.TableList;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.BindingPage;
@@ -72,29 +72,32 @@ class ExchangePage {
         }
 
         public String messages() {
-            return Words.number(by.stats().total(MessageStats.Counter.PUBLISH));
+            return Formats.number(by.stats().total(MessageStats.Counter.PUBLISH));
         }
     }
 
-    @GetMapping("/exchanges/{in}/{name}")
+    @GetMapping("/exchanges/{vhost}/{name}")
     String exchange(
-            @PathVariable String in, @PathVariable String name, @ModelAttribute("frame") Frame frame, Model model) {
-        return page(in, name, frame, model);
+            @PathVariable String vhost,
+            @PathVariable String name,
+            @ModelAttribute("frame") PageFrame frame,
+            Model model) {
+        return page(vhost, name, frame, model);
     }
 
     /** Takes the name from the query, for names that cannot be part of a path. */
     @GetMapping("/exchange")
     String oddExchange(
-            @RequestParam("vhost") String in,
+            @RequestParam String vhost,
             @RequestParam String name,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        return page(in, name, frame, model);
+        return page(vhost, name, frame, model);
     }
 
-    private String page(String in, String name, Frame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), in);
-        ControlPath path = ExchangeMutations.path(in, name);
+    private String page(String vhost, String name, PageFrame frame, Model model) {
+        NoAccessException.unlessVisible(frame.user(), vhost);
+        ControlPath path = ExchangeMutations.path(vhost, name);
         ExchangeView exchange = queries.get(path, ExchangeView.class);
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
         model.addAttribute("one", exchange);
@@ -110,7 +113,7 @@ class ExchangePage {
                 queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                         .map(BindingRow::from)
                         .toList());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.EXCHANGE, in, exchange.name()));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.EXCHANGE, vhost, exchange.name()));
         return "exchange/page";
     }
 
@@ -128,20 +131,20 @@ class ExchangePage {
 
     @PostMapping("/exchange")
     String change(
-            @RequestParam String in,
+            @RequestParam("in") String vhost,
             @RequestParam String name,
             @RequestParam("do") String what,
             @RequestParam Map<String, String> fields,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
-        TypedForm form = TypedForm.of(what, fields);
+        NoAccessException.unlessVisible(frame.user(), vhost);
+        SubmittedForm form = SubmittedForm.of(what, fields);
         form.keep(flash);
         try {
             switch (what) {
-                case "bind" -> bind(in, name, fields, flash);
-                case "unbind" -> unbind(in, name, fields, flash);
-                case "publish" -> publish(in, name, fields, flash);
+                case "bind" -> bind(vhost, name, fields, flash);
+                case "unbind" -> unbind(vhost, name, fields, flash);
+                case "publish" -> publish(vhost, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
         } catch (FormFaultException wrong) {
@@ -149,31 +152,33 @@ class ExchangePage {
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
         }
-        return "redirect:" + Paths.exchange(in, name);
+        return "redirect:" + Paths.exchange(vhost, name);
     }
 
     private static String letter(Map<String, String> fields) {
         return "exchange".equals(fields.get("kind")) ? "e" : "q";
     }
 
-    private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void bind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
         BindingDeclaration declaration =
                 new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
-        commands.apply(BindingMutations.bind(in, name, letter(fields), destination, declaration));
+        commands.apply(BindingMutations.bind(vhost, name, letter(fields), destination, declaration));
         flash.addFlashAttribute("done", "Bound to " + destination + ".");
     }
 
-    private void unbind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
-        Question.beforeUnbinding(name, destination, Paths.exchange(in, name)).askUnlessConfirmed(fields);
-        commands.apply(BindingMutations.unbind(in, name, letter(fields), destination, fields.getOrDefault("key", "~")));
+        Confirmation.beforeUnbinding(name, destination, Paths.exchange(vhost, name))
+                .askUnlessConfirmed(fields);
+        commands.apply(
+                BindingMutations.unbind(vhost, name, letter(fields), destination, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }
 
-    private void publish(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         PublishRequest message = FormMessage.of(fields, fields.getOrDefault("routing_key", ""));
-        CommandAnswer answer = commands.apply(ExchangeMutations.publish(in, name, message));
+        CommandAnswer answer = commands.apply(ExchangeMutations.publish(vhost, name, message));
         JsonNode outcome = Json.parse(answer.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");

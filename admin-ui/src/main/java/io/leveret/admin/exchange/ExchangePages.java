@@ -5,14 +5,14 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.form.FormFaultException;
-import io.leveret.admin.web.form.TypedForm;
+import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ColumnChoice;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.model.view.MessageStats;
@@ -67,7 +67,7 @@ class ExchangePages {
         }
 
         public String shownName() {
-            return Words.exchange(exchange.name());
+            return Formats.exchange(exchange.name());
         }
 
         public String link() {
@@ -93,7 +93,7 @@ class ExchangePages {
 
         private String total(MessageStats.Counter counter) {
             MessageStats stats = exchange.messageStats();
-            return Words.number(stats == null ? 0 : stats.total(counter));
+            return Formats.number(stats == null ? 0 : stats.total(counter));
         }
 
         public boolean isPredeclared() {
@@ -109,7 +109,7 @@ class ExchangePages {
         }
 
         private String rate(MessageStats.Counter counter) {
-            return Words.rate(perSecond(counter));
+            return Formats.rate(perSecond(counter));
         }
 
         private double perSecond(MessageStats.Counter counter) {
@@ -124,7 +124,7 @@ class ExchangePages {
     }
 
     @GetMapping("/exchanges")
-    String list(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
+    String list(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<ExchangeRow> rows = queries.list(ControlPath.of("exchanges"), ExchangeView.class).stream()
                 .filter(exchange -> frame.shows(exchange.vhost()))
                 .map(ExchangeRow::new)
@@ -139,10 +139,10 @@ class ExchangePages {
     String add(
             @RequestParam String in,
             @RequestParam Map<String, String> fields,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
-        TypedForm form = TypedForm.of("add", fields);
+        SubmittedForm form = SubmittedForm.of("add", fields);
         if (ExchangeHints.EDITOR.isPressed(form)) {
             ExchangeHints.EDITOR.pressed(form).keep(flash);
             return "redirect:/exchanges";

@@ -3,13 +3,13 @@ package io.leveret.admin.federation;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.view.FederationLinkView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -30,22 +30,22 @@ class FederationApi {
     }
 
     @GetMapping("/federation-links")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object links(HttpServletRequest request, SignedInUser user) {
         List<FederationLinkView> links = queries.list(ControlPath.of("federation-links"), FederationLinkView.class);
-        return ListQuery.of(request).apply(Visible.in(links, FederationLinkView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.in(links, FederationLinkView::vhost, user::maySee));
     }
 
     @GetMapping("/federation-links/{vhost}")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object links(@PathVariable String vhost) {
         return queries.list(ControlPath.of("federation-links", vhost), FederationLinkView.class);
     }
 
     /** @param node as RabbitMQ's clients send it; the link is found wherever it runs */
     @DeleteMapping("/federation-links/vhost/{vhost}/{id}/{node}/restart")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> restart(@PathVariable String vhost, @PathVariable String id, @PathVariable String node) {
-        return Answers.of(commands.apply(FederationMutations.restart(vhost, id)));
+        return ApiResponses.of(commands.apply(FederationMutations.restart(vhost, id)));
     }
 }

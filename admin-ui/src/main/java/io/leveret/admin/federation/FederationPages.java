@@ -4,12 +4,12 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.page.Question;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.model.view.ParameterView;
 import java.util.LinkedHashMap;
@@ -37,8 +37,8 @@ class FederationPages {
     }
 
     @GetMapping("/federation")
-    @Needs(Tag.POLICYMAKER)
-    String federation(@ModelAttribute("frame") Frame frame, Model model) {
+    @RequiresTag(Tag.POLICYMAKER)
+    String federation(@ModelAttribute("frame") PageFrame frame, Model model) {
         model.addAttribute(
                 "rows",
                 queries.list(ControlPath.of("federation-links"), FederationLinkView.class).stream()
@@ -54,18 +54,18 @@ class FederationPages {
     }
 
     @PostMapping("/federation")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     String change(
             @RequestParam Map<String, String> fields,
             @RequestParam String vhost,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessPolicies(frame.user(), vhost);
         String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
-                    Question.of(
+                    Confirmation.of(
                                     "Delete upstream " + name + " in " + vhost + "?",
                                     "All its links end. Messages that wait there for federated exchanges are deleted, "
                                             + "unless resource-cleanup-mode is never.",

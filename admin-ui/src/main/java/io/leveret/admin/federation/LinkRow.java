@@ -2,7 +2,7 @@ package io.leveret.admin.federation;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.FederationLinkView;
 
 /** A link as the list shows it. */
@@ -30,12 +30,12 @@ public record LinkRow(FederationLinkView link, ClusterState cluster) {
 
     /** {@code 1,204, the last at 2026-03-12 09:14:03} */
     public String moved() {
-        String count = Words.number(link.moved());
+        String count = Formats.number(link.moved());
         return link.movedAt() == null ? count : count + ", the last at " + link.movedAt();
     }
 
     public String node() {
         String node = link.node();
-        return node == null ? Words.UNKNOWN : cluster.shortName(node);
+        return node == null ? Formats.UNKNOWN : cluster.shortName(node);
     }
 }

@@ -1,10 +1,10 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Refusals;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.RefusalTexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ public record ChangeRow(Change change) {
     private static final Set<String> POLICIES = Set.of("policy", "operator policy");
 
     public String when() {
-        return Words.time(change.madeAt());
+        return Formats.time(change.madeAt());
     }
 
     public String who() {
@@ -45,7 +45,7 @@ public record ChangeRow(Change change) {
     }
 
     public String reason() {
-        return Refusals.inWords(Secrets.hiddenIn(Objects.requireNonNullElse(change.reason(), "")));
+        return RefusalTexts.inWords(Secrets.hiddenIn(Objects.requireNonNullElse(change.reason(), "")));
     }
 
     public String objectLink() {

@@ -1,6 +1,6 @@
 package io.leveret.admin.history;
 
-import io.leveret.admin.web.page.Deletions;
+import io.leveret.admin.web.page.DeletionLog;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.dao.DataAccessException;
@@ -9,10 +9,10 @@ import org.springframework.stereotype.Component;
 
 /** Reads the recorded changes, for the pages. */
 @Component
-public class History implements Deletions {
-    private final Changes changes;
+public class History implements DeletionLog {
+    private final ChangeRepository changes;
 
-    History(Changes changes) {
+    History(ChangeRepository changes) {
         this.changes = changes;
     }
 

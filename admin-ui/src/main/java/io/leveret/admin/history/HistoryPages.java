@@ -5,11 +5,11 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Json;
-import io.leveret.admin.web.text.Refusals;
+import io.leveret.admin.web.text.RefusalTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,10 +31,10 @@ class HistoryPages {
             Set.of("queue", "exchange", "binding", "policy", "operator policy", "vhost", "vhost limit");
 
     private final History history;
-    private final Changes changes;
+    private final ChangeRepository changes;
     private final BrokerCommands commands;
 
-    HistoryPages(History history, Changes changes, BrokerCommands commands) {
+    HistoryPages(History history, ChangeRepository changes, BrokerCommands commands) {
         this.history = history;
         this.changes = changes;
         this.commands = commands;
@@ -45,7 +45,7 @@ class HistoryPages {
             @RequestParam(defaultValue = "") String kind,
             @RequestParam(defaultValue = "") String vhost,
             @RequestParam(defaultValue = "") String name,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             Model model) {
         List<ChangeRow> rows = kind.isEmpty() ? history.newest(SHOWN) : history.of(kind, vhost, name, SHOWN);
         model.addAttribute(
@@ -59,7 +59,7 @@ class HistoryPages {
      * the buttons carry a {@link PolicyVersion}.
      */
     @PostMapping("/history/{id}/undo")
-    String undo(@PathVariable long id, @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
+    String undo(@PathVariable long id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {
         ChangeRow row = changes.findById(id).map(ChangeRow::new).orElse(null);
         if (row == null || !row.mayRollBack()) {
             flash.addFlashAttribute(
@@ -82,13 +82,14 @@ class HistoryPages {
             flash.addFlashAttribute(
                     "done", "Policy " + change.name() + " in " + change.vhost() + " is as it was before.");
         } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", Refusals.inWords(refused.error().reason()));
+            flash.addFlashAttribute(
+                    "refused", RefusalTexts.inWords(refused.error().reason()));
         }
         return "redirect:" + row.objectLink();
     }
 
     /** Whether the user may see the object itself, in the HTTP API and the other pages. */
-    private static boolean isVisible(ChangeRow row, Frame frame) {
+    private static boolean isVisible(ChangeRow row, PageFrame frame) {
         String kind = row.change().kind();
         String vhost = row.change().vhost();
         return frame.isAdministrator()

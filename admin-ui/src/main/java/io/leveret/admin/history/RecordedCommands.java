@@ -37,11 +37,12 @@ class RecordedCommands implements BrokerCommands {
 
     private final NodeClient nodes;
     private final List<ClusterCache> caches;
-    private final Changes changes;
+    private final ChangeRepository changes;
     private final Caller caller;
     private final Clock clock;
 
-    RecordedCommands(NodeClient nodes, List<ClusterCache> caches, Changes changes, Caller caller, Clock clock) {
+    RecordedCommands(
+            NodeClient nodes, List<ClusterCache> caches, ChangeRepository changes, Caller caller, Clock clock) {
         this.nodes = nodes;
         this.caches = List.copyOf(caches);
         this.changes = changes;

@@ -38,12 +38,12 @@ public class Statistics {
     private static final int POINTS_MAX = 200;
 
     private final BrokerQueries queries;
-    private final StatisticsSamples samples;
+    private final StatisticsRepository samples;
     private final Clock clock;
     private final Deque<StatisticsSample.Sample> recent = new ArrayDeque<>();
     private Instant kept = Instant.EPOCH;
 
-    Statistics(BrokerQueries queries, StatisticsSamples samples, Clock clock) {
+    Statistics(BrokerQueries queries, StatisticsRepository samples, Clock clock) {
         this.queries = queries;
         this.samples = samples;
         this.clock = clock;

@@ -6,10 +6,10 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.LimitMutations;
 import io.leveret.admin.cluster.QueueList;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.UserView;
@@ -43,9 +43,9 @@ class LimitPages {
     }
 
     @GetMapping("/limits")
-    @Needs(Tag.ADMINISTRATOR)
-    String limits(@ModelAttribute("frame") Frame frame, Model model) {
-        Usage usage = new Usage(queries, queueList);
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String limits(@ModelAttribute("frame") PageFrame frame, Model model) {
+        LimitUsage usage = new LimitUsage(queries, queueList);
         List<LimitRow> vhosts = new ArrayList<>();
         for (VhostLimitsView view : queries.list(ControlPath.of("vhost-limits"), VhostLimitsView.class)) {
             view.value()
@@ -73,9 +73,11 @@ class LimitPages {
     }
 
     @PostMapping("/limits")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String change(
-            @RequestParam Map<String, String> fields, @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
+            @RequestParam Map<String, String> fields,
+            @ModelAttribute("frame") PageFrame frame,
+            RedirectAttributes flash) {
         String kind = fields.getOrDefault("kind", "");
         String owner = fields.getOrDefault("owner", "");
         String limit = fields.getOrDefault("limit", "");

@@ -1,7 +1,7 @@
 package io.leveret.admin.limit;
 
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 
 /**
  * A limit and its current use.
@@ -22,7 +22,9 @@ public record LimitRow(String kind, String owner, String limit, int value, long 
 
     /** {@code 3 of 5} */
     public String usage() {
-        return isLimited() ? Words.number(used) + " of " + Words.number(value) : Words.number(used) + ", no limit";
+        return isLimited()
+                ? Formats.number(used) + " of " + Formats.number(value)
+                : Formats.number(used) + ", no limit";
     }
 
     public Pill state() {
@@ -32,6 +34,8 @@ public record LimitRow(String kind, String owner, String limit, int value, long 
         if (used >= value) {
             return Pill.of("bad", value == 0 ? "nothing allowed" : "reached");
         }
-        return used >= value * NEAR ? Pill.of("warn", "near") : Pill.of("ok", "room for " + Words.number(value - used));
+        return used >= value * NEAR
+                ? Pill.of("warn", "near")
+                : Pill.of("ok", "room for " + Formats.number(value - used));
     }
 }

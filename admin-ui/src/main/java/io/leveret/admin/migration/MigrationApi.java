@@ -2,10 +2,10 @@ package io.leveret.admin.migration;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -29,40 +29,40 @@ class MigrationApi {
     }
 
     @GetMapping("/migration")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     MigrationView status() {
         return queries.get(MigrationMutations.PATH, MigrationView.class);
     }
 
     @PostMapping("/migration/check")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     MigrationReport check(@RequestBody(required = false) byte @Nullable [] body) {
         return queries.ask(MigrationMutations.CHECK, JsonBody.of(body).fields(), MigrationReport.class);
     }
 
     @PostMapping("/migration")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@RequestBody(required = false) byte @Nullable [] body) {
-        return Answers.of(
+        return ApiResponses.of(
                 commands.apply(MigrationMutations.start(JsonBody.of(body).fields())));
     }
 
     @PostMapping("/migration/drain")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> drain(@RequestBody byte[] body) {
-        return Answers.of(
+        return ApiResponses.of(
                 commands.apply(MigrationMutations.drain(JsonBody.of(body).text("pattern", ".*"))));
     }
 
     @PostMapping("/migration/back")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> back() {
-        return Answers.of(commands.apply(MigrationMutations.back()));
+        return ApiResponses.of(commands.apply(MigrationMutations.back()));
     }
 
     @DeleteMapping("/migration")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> finish(@RequestParam(defaultValue = "false") boolean force) {
-        return Answers.of(commands.apply(MigrationMutations.finish(force)));
+        return ApiResponses.of(commands.apply(MigrationMutations.finish(force)));
     }
 }

@@ -3,7 +3,7 @@ package io.leveret.admin.migration;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
@@ -32,7 +32,7 @@ class MigrationPages {
     }
 
     @GetMapping("/migration")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String migration(Model model) {
         Optional<MigrationView> migration = queries.find(MigrationMutations.PATH, MigrationView.class);
         model.addAttribute("migration", migration.orElse(null));
@@ -45,7 +45,7 @@ class MigrationPages {
     }
 
     @PostMapping("/migration")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String change(
             @RequestParam(name = "do") String step,
             @RequestParam(defaultValue = "") String from,

@@ -1,22 +1,22 @@
 package io.leveret.admin.migration;
 
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.MigrationView.MovingQueue;
 import java.time.Duration;
 
 /** A queue on its way, as the page shows it. */
 public record QueueRow(MovingQueue queue) {
     public String left() {
-        return Words.number(queue.left());
+        return Formats.number(queue.left());
     }
 
     public String moved() {
-        return Words.number(queue.moved());
+        return Formats.number(queue.moved());
     }
 
     public String timeLeft() {
-        return queue.secondsLeft() == null ? "" : Words.duration(Duration.ofSeconds(queue.secondsLeft()));
+        return queue.secondsLeft() == null ? "" : Formats.duration(Duration.ofSeconds(queue.secondsLeft()));
     }
 
     public Pill state() {

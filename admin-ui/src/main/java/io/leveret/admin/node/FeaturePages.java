@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterMutations;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
@@ -17,7 +17,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** Admin &gt; Feature flags. */
 @Page
-@Needs(Tag.ADMINISTRATOR)
+@RequiresTag(Tag.ADMINISTRATOR)
 class FeaturePages {
     private final BrokerQueries queries;
     private final BrokerCommands commands;

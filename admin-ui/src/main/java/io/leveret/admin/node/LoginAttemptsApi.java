@@ -4,10 +4,10 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.model.view.LoginAttemptsView;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -26,21 +26,21 @@ class LoginAttemptsApi {
     }
 
     @GetMapping("/auth/attempts/{node}")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object attempts(@PathVariable String node) {
         return queries.list(ControlPath.of("auth", "attempts", node), LoginAttemptsView.class);
     }
 
     @GetMapping("/auth/attempts/{node}/source")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object sources(@PathVariable String node) {
         return queries.list(ControlPath.of("auth", "attempts", node, "source"), LoginAttemptsView.class);
     }
 
     @DeleteMapping({"/auth/attempts/{node}", "/auth/attempts/{node}/source"})
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> reset(@PathVariable String node) {
-        return Answers.of(commands.apply(Mutation.act(
+        return ApiResponses.of(commands.apply(Mutation.act(
                 "reset",
                 new Mutation.Subject("login attempts", "", node, null),
                 "DELETE",

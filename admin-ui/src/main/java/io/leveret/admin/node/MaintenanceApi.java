@@ -1,10 +1,10 @@
 package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.model.view.MaintenanceView;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.PutMapping;
 
 /** The maintenance of nodes, and /api/reset. */
 @Api
-@Needs(Tag.ADMINISTRATOR)
+@RequiresTag(Tag.ADMINISTRATOR)
 class MaintenanceApi {
     private final BrokerQueries queries;
     private final NodeActions actions;
@@ -25,28 +25,28 @@ class MaintenanceApi {
     }
 
     @GetMapping("/nodes/{name}/maintenance")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object progress(@PathVariable String name) {
         return queries.get(NodeActions.maintenance(name), MaintenanceView.class);
     }
 
     @PutMapping("/nodes/{name}/maintenance")
     ResponseEntity<Object> drain(@PathVariable String name) {
-        return Answers.of(actions.drain(name));
+        return ApiResponses.of(actions.drain(name));
     }
 
     @DeleteMapping("/nodes/{name}/maintenance")
     ResponseEntity<Object> revive(@PathVariable String name) {
-        return Answers.of(actions.revive(name));
+        return ApiResponses.of(actions.revive(name));
     }
 
     @DeleteMapping("/reset")
     ResponseEntity<Object> resetAll() {
-        return Answers.of(actions.resetStatistics());
+        return ApiResponses.of(actions.resetStatistics());
     }
 
     @DeleteMapping("/reset/{name}")
     ResponseEntity<Object> reset(@PathVariable String name) {
-        return Answers.of(actions.resetStatistics(name));
+        return ApiResponses.of(actions.resetStatistics(name));
     }
 }

@@ -2,7 +2,7 @@ package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Admin &gt; Maintenance: drains and revives nodes, and resets statistics. */
 @Page
-@Needs(Tag.ADMINISTRATOR)
+@RequiresTag(Tag.ADMINISTRATOR)
 class MaintenancePages {
     private static final String BACK = "redirect:/maintenance";
 

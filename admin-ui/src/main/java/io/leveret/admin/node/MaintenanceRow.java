@@ -1,7 +1,7 @@
 package io.leveret.admin.node;
 
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.NodeView;
 import java.util.List;
@@ -55,27 +55,27 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
     }
 
     public String connections() {
-        return left == null ? Words.UNKNOWN : Words.number(left.connections());
+        return left == null ? Formats.UNKNOWN : Formats.number(left.connections());
     }
 
     public String leaders() {
-        return left == null ? Words.UNKNOWN : Words.number(left.leaders());
+        return left == null ? Formats.UNKNOWN : Formats.number(left.leaders());
     }
 
     public String staying() {
-        return left == null ? Words.UNKNOWN : Words.number(left.staying().size());
+        return left == null ? Formats.UNKNOWN : Formats.number(left.staying().size());
     }
 
     /** What a drain would do. */
     public String effect() {
         MaintenanceView now = Objects.requireNonNull(left);
-        String effect = "This closes " + Words.count(now.connections(), "connection") + " and moves "
-                + Words.count(now.leaders(), "leader") + ".";
+        String effect = "This closes " + Formats.count(now.connections(), "connection") + " and moves "
+                + Formats.count(now.leaders(), "leader") + ".";
         List<String> staying = now.staying();
         if (staying.isEmpty()) {
             return effect;
         }
-        return effect + " No other node can lead " + Words.count(staying.size(), "queue")
+        return effect + " No other node can lead " + Formats.count(staying.size(), "queue")
                 + ", which a stop of this node would take away: "
                 + String.join(", ", staying.subList(0, Math.min(NAMED_MAX, staying.size())))
                 + (staying.size() > NAMED_MAX ? " and others." : ".");

@@ -4,11 +4,11 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterMutations;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
 import io.leveret.admin.web.text.Json;
@@ -40,7 +40,7 @@ class NodeApi {
     }
 
     @GetMapping("/nodes")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object nodes(HttpServletRequest request) {
         return ListQuery.whole(request)
                 .apply(queries.list(SampleWindows.of(request, ControlPath.of("nodes")), NodeView.class).stream()
@@ -49,7 +49,7 @@ class NodeApi {
     }
 
     @GetMapping("/nodes/{name}")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object node(@PathVariable String name, HttpServletRequest request) {
         return ListQuery.columns(
                 request,
@@ -59,7 +59,7 @@ class NodeApi {
     }
 
     @GetMapping("/nodes/{name}/memory")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object memory(@PathVariable String name) {
         Map<String, Object> memory = find(ControlPath.of("nodes", name)).memory();
         return Map.of("memory", memory == null ? "not_available" : MemoryParts.completed(memory));
@@ -86,14 +86,14 @@ class NodeApi {
     }
 
     @GetMapping("/feature-flags")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object features() {
         return queries.list(ControlPath.of("feature-flags"), FeatureView.class);
     }
 
     /** Only a flag that is off is a change. Nodes of release 0.2.0 have none, and lack the path. */
     @PutMapping("/feature-flags/{name}/enable")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> enable(@PathVariable String name) {
         FeatureView flag = queries.list(ControlPath.of("feature-flags"), FeatureView.class).stream()
                 .filter(feature -> feature.name().equals(name))
@@ -101,13 +101,13 @@ class NodeApi {
                 .orElseThrow(() -> ApiProblem.badRequest("there is no feature flag '" + name + "'"));
         return flag.state().equals("enabled")
                 ? ResponseEntity.noContent().build()
-                : Answers.of(commands.apply(ClusterMutations.enableFeature(name)));
+                : ApiResponses.of(commands.apply(ClusterMutations.enableFeature(name)));
     }
 
     @PostMapping("/rebalance/queues")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> rebalance(@RequestParam(name = "by", required = false) @Nullable String by) {
-        return Answers.of(commands.apply(ClusterMutations.rebalance(by)));
+        return ApiResponses.of(commands.apply(ClusterMutations.rebalance(by)));
     }
 
     @GetMapping("/aliveness-test/{vhost}")

@@ -9,17 +9,17 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.page.Alarms;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
-import io.leveret.admin.web.page.Question;
 import io.leveret.admin.web.page.TableList;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.LeaderMoves;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.PastView;
@@ -56,8 +56,8 @@ class ClusterPage {
     }
 
     @GetMapping("/cluster")
-    @Needs(Tag.MONITORING)
-    String cluster(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
+    @RequiresTag(Tag.MONITORING)
+    String cluster(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<NodeView> nodes = queries.list(ControlPath.of("nodes"), NodeView.class);
         List<QueueSafety> groups = frame.judged(queueList.groups());
         List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
@@ -91,9 +91,11 @@ class ClusterPage {
     }
 
     @PostMapping("/cluster")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String change(
-            @RequestParam Map<String, String> fields, @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
+            @RequestParam Map<String, String> fields,
+            @ModelAttribute("frame") PageFrame frame,
+            RedirectAttributes flash) {
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "rebalance" -> rebalance(fields, frame, flash);
@@ -107,30 +109,30 @@ class ClusterPage {
         return "redirect:/cluster";
     }
 
-    private void rebalance(Map<String, String> fields, Frame frame, RedirectAttributes flash) {
-        if (!Question.isConfirmed(fields)) {
+    private void rebalance(Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
+        if (!Confirmation.isConfirmed(fields)) {
             beforeRebalancing(frame.cluster()).askUnlessConfirmed(fields);
         }
         commands.apply(ClusterMutations.rebalance(null));
         flash.addFlashAttribute("done", "Rebalancing has started. The table below shows where the leaders are.");
     }
 
-    private Question beforeRebalancing(ClusterState cluster) {
+    private Confirmation beforeRebalancing(ClusterState cluster) {
         String title = "Rebalance leaders?";
         List<LeaderMoves> plan;
         try {
             plan = queries.list(ControlPath.of("rebalance", "queues"), LeaderMoves.class);
         } catch (BrokerRefusedException older) {
-            return Question.of(title, "The node cannot tell which leaders would move.", "Rebalance", "/cluster");
+            return Confirmation.of(title, "The node cannot tell which leaders would move.", "Rebalance", "/cluster");
         }
         String leaders =
-                Words.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
-        return new Question(
+                Formats.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
+        return new Confirmation(
                 title,
                 List.of(leaders + " would move, each to a mirror in sync. No data is copied."),
                 plan.stream()
                         .map(moves -> cluster.shortName(moves.from()) + " → " + cluster.shortName(moves.to()) + ": "
-                                + Words.count(moves.queues(), "leader"))
+                                + Formats.count(moves.queues(), "leader"))
                         .toList(),
                 "Rebalance, move " + leaders,
                 "/cluster");
@@ -147,7 +149,7 @@ class ClusterPage {
 
     private void forget(Map<String, String> fields, RedirectAttributes flash) {
         String node = fields.getOrDefault("node", "");
-        Question.of(
+        Confirmation.of(
                         "Forget node " + node + "?",
                         "The cluster gives up its vote and all its copies of queues. It refuses if only this node has "
                                 + "some confirmed messages. The node keeps its data, but can only return as a new node, "
@@ -160,8 +162,8 @@ class ClusterPage {
     }
 
     @GetMapping("/nodes/{name}")
-    @Needs(Tag.MONITORING)
-    String node(@PathVariable String name, @ModelAttribute("frame") Frame frame, Model model) {
+    @RequiresTag(Tag.MONITORING)
+    String node(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         NodeView node = queries.get(ControlPath.of("nodes", name), NodeView.class);
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
@@ -172,9 +174,9 @@ class ClusterPage {
         return "node/page";
     }
 
-    private List<DeadNode> dead(String name, Frame frame) {
+    private List<DownNodeNotice> dead(String name, PageFrame frame) {
         List<QueueSafety> queues = frame.judged(queueList.groups());
-        return DeadNode.all(frame.cluster(), queues, clock).stream()
+        return DownNodeNotice.all(frame.cluster(), queues, clock).stream()
                 .filter(node -> node.name().equals(name))
                 .toList();
     }

@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.OpenToAll;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpSession;
@@ -44,7 +44,7 @@ class LoginPage {
             long running = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
                     .filter(NodeView::isRunning)
                     .count();
-            model.addAttribute("nodes", Words.count(running, "node") + " running");
+            model.addAttribute("nodes", Formats.count(running, "node") + " running");
         } catch (BrokerUnavailableException | BrokerRefusedException unavailable) {
             model.addAttribute("unreachable", "The cluster cannot be reached now: " + unavailable.getMessage());
         }

@@ -1,7 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.safety.NodeLoss;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,15 +28,17 @@ public record LossRow(NodeLoss loss, String shortNode) {
             return start + "0 queues unavailable, nothing lost.";
         }
         List<String> parts = new ArrayList<>();
-        parts.add(Words.count(loss.unavailable(), "queue") + " unavailable"
-                + (loss.gone() > 0 ? ", " + Words.number(loss.gone()) + " of them (transient) for good" : ""));
+        parts.add(Formats.count(loss.unavailable(), "queue") + " unavailable"
+                + (loss.gone() > 0 ? ", " + Formats.number(loss.gone()) + " of them (transient) for good" : ""));
         if (loss.nack() > 0) {
-            parts.add(Words.number(loss.nack()) + " would nack publishes until another copy is in sync");
+            parts.add(Formats.number(loss.nack()) + " would nack publishes until another copy is in sync");
         }
         parts.add(
                 loss.loseMessages() > 0
-                        ? Words.number(loss.loseMessages()) + " would lose unsynced messages"
-                                + (loss.messagesLost() > 0 ? " (" + Words.number(loss.messagesLost()) + " in all)" : "")
+                        ? Formats.number(loss.loseMessages()) + " would lose unsynced messages"
+                                + (loss.messagesLost() > 0
+                                        ? " (" + Formats.number(loss.messagesLost()) + " in all)"
+                                        : "")
                         : "no mirrored queue loses a message");
         return start + String.join("; ", parts) + ".";
     }

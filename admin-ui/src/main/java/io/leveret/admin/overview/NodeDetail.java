@@ -1,6 +1,6 @@
 package io.leveret.admin.overview;
 
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
@@ -56,10 +56,10 @@ public record NodeDetail(NodeView node) {
             counters.counts()
                     .forEach((name, count) -> list.add(new Counter(
                             COUNTERS.getOrDefault(name, name),
-                            name.endsWith("_bytes") ? Words.bytes(count.total()) : Words.number(count.total()),
+                            name.endsWith("_bytes") ? Formats.bytes(count.total()) : Formats.number(count.total()),
                             name.endsWith("_bytes")
-                                    ? Words.bytes(Math.round(count.perSecond()))
-                                    : Words.rate(count.perSecond()))));
+                                    ? Formats.bytes(Math.round(count.perSecond()))
+                                    : Formats.rate(count.perSecond()))));
             // The other counters are only there for tools that expect them.
             list.removeIf(counter -> !COUNTERS.containsValue(counter.name()));
             list.sort(Comparator.comparing(Counter::name));
@@ -74,7 +74,7 @@ public record NodeDetail(NodeView node) {
         if (memory != null) {
             memory.forEach((name, bytes) -> {
                 if (bytes instanceof Number number) {
-                    parts.add(new Part(MEMORY.getOrDefault(name, name), number.longValue(), Words.bytes(number)));
+                    parts.add(new Part(MEMORY.getOrDefault(name, name), number.longValue(), Formats.bytes(number)));
                 }
             });
             parts.sort(Comparator.comparingLong(Part::bytes).reversed());
@@ -91,17 +91,19 @@ public record NodeDetail(NodeView node) {
         NodeFigures figures = node.figures();
         Map<String, String> facts = new LinkedHashMap<>();
         if (figures != null) {
-            facts.put("Process", figures.processId() == null ? Words.UNKNOWN : figures.processId());
-            facts.put("Processors", Words.number(figures.processors()));
-            facts.put("Threads", Words.number(figures.threadsUsed()));
-            facts.put("Sockets", Words.number(figures.socketsUsed()));
-            facts.put("Disk alarm below", Words.bytes(figures.diskFreeLimit()));
+            facts.put("Process", figures.processId() == null ? Formats.UNKNOWN : figures.processId());
+            facts.put("Processors", Formats.number(figures.processors()));
+            facts.put("Threads", Formats.number(figures.threadsUsed()));
+            facts.put("Sockets", Formats.number(figures.socketsUsed()));
+            facts.put("Disk alarm below", Formats.bytes(figures.diskFreeLimit()));
             facts.put(
-                    "Heartbeat timeout", figures.netTicktime() == null ? Words.UNKNOWN : figures.netTicktime() + " s");
-            facts.put("Data folder", figures.dataFolder() == null ? Words.UNKNOWN : figures.dataFolder());
+                    "Heartbeat timeout",
+                    figures.netTicktime() == null ? Formats.UNKNOWN : figures.netTicktime() + " s");
+            facts.put("Data folder", figures.dataFolder() == null ? Formats.UNKNOWN : figures.dataFolder());
         }
         facts.put(
-                "Metadata", !node.isRunning() ? Words.UNKNOWN : node.isRaftLeader() ? "Raft leader" : "Raft follower");
+                "Metadata",
+                !node.isRunning() ? Formats.UNKNOWN : node.isRaftLeader() ? "Raft leader" : "Raft follower");
         return facts;
     }
 }

@@ -1,7 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public record NodeRow(NodeView node) {
     public String up() {
         NodeFigures figures = node.figures();
         Long uptime = figures == null ? null : figures.uptime();
-        return uptime == null || !node.isRunning() ? "" : "up " + Words.duration(Duration.ofMillis(uptime));
+        return uptime == null || !node.isRunning() ? "" : "up " + Formats.duration(Duration.ofMillis(uptime));
     }
 
     public Pill state() {
@@ -50,7 +50,7 @@ public record NodeRow(NodeView node) {
     }
 
     public String memory() {
-        return hasMemory() ? Words.bytes(memoryUsed()) + " of " + Words.bytes(memoryLimit()) : Words.UNKNOWN;
+        return hasMemory() ? Formats.bytes(memoryUsed()) + " of " + Formats.bytes(memoryLimit()) : Formats.UNKNOWN;
     }
 
     public @Nullable Long memoryUsed() {
@@ -70,24 +70,24 @@ public record NodeRow(NodeView node) {
 
     public String disk() {
         NodeFigures figures = node.figures();
-        return Words.bytes(figures == null ? null : figures.diskFree());
+        return Formats.bytes(figures == null ? null : figures.diskFree());
     }
 
     public String files() {
         NodeFigures figures = node.figures();
         if (figures == null || figures.filesUsed() == null) {
-            return Words.UNKNOWN;
+            return Formats.UNKNOWN;
         }
-        return Words.number(figures.filesUsed())
-                + (figures.filesTotal() == null ? "" : " of " + Words.number(figures.filesTotal()));
+        return Formats.number(figures.filesUsed())
+                + (figures.filesTotal() == null ? "" : " of " + Formats.number(figures.filesTotal()));
     }
 
     public String leaders() {
-        return node.isRunning() ? Words.number(node.leaders()) : Words.UNKNOWN;
+        return node.isRunning() ? Formats.number(node.leaders()) : Formats.UNKNOWN;
     }
 
     public String mirrors() {
-        return node.isRunning() ? Words.number(node.mirrors()) : Words.UNKNOWN;
+        return node.isRunning() ? Formats.number(node.mirrors()) : Formats.UNKNOWN;
     }
 
     public String version() {

@@ -4,12 +4,12 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterMutations;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
@@ -74,10 +74,10 @@ class OverviewApi {
     }
 
     @PutMapping("/cluster-name")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> setClusterName(@RequestBody(required = false) byte @Nullable [] body) {
         String name = JsonBody.of(body).require("name").text("name", "");
-        return Answers.of(commands.apply(ClusterMutations.rename(name)));
+        return ApiResponses.of(commands.apply(ClusterMutations.rename(name)));
     }
 
     /** The scripts of RabbitMQ's pages. A RabbitMQ without further plugins has this one, and clients look for it. */

@@ -7,9 +7,9 @@ import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.history.History;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.Alarms;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
@@ -51,12 +51,14 @@ class OverviewPage {
 
     @GetMapping("/")
     String overview(
-            @RequestParam(defaultValue = "10 minutes") String span, @ModelAttribute("frame") Frame frame, Model model) {
+            @RequestParam(defaultValue = "10 minutes") String span,
+            @ModelAttribute("frame") PageFrame frame,
+            Model model) {
         OverviewView overview = queries.get(ControlPath.of("overview").recent(), OverviewView.class);
         ClusterState cluster = frame.cluster();
         List<QueueSafety> queues = frame.judged(queueList.groups());
         model.addAttribute("alarms", Alarms.of(cluster));
-        model.addAttribute("dead", DeadNode.all(cluster, queues, clock));
+        model.addAttribute("dead", DownNodeNotice.all(cluster, queues, clock));
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
@@ -82,20 +84,20 @@ class OverviewPage {
         return List.of(
                 new Total(
                         "Ready",
-                        Words.number(overview.queueTotals().ready()),
+                        Formats.number(overview.queueTotals().ready()),
                         isPartial ? "in queues that answer" : ""),
-                new Total("Unacked", Words.number(overview.queueTotals().unacked()), ""),
+                new Total("Unacked", Formats.number(overview.queueTotals().unacked()), ""),
                 new Total("Published", rate(stats, MessageStats.Counter.PUBLISH), "per second"),
                 new Total("Delivered", rate(stats, MessageStats.Counter.DELIVER_GET), "per second"),
-                new Total("Connections", Words.number(objects.connections()), ""),
-                new Total("Channels", Words.number(objects.channels()), ""),
-                new Total("Exchanges", Words.number(objects.exchanges()), ""),
-                new Total("Queues", Words.number(objects.queues()), Words.number(mirrored) + " mirrored"),
-                new Total("Consumers", Words.number(objects.consumers()), ""));
+                new Total("Connections", Formats.number(objects.connections()), ""),
+                new Total("Channels", Formats.number(objects.channels()), ""),
+                new Total("Exchanges", Formats.number(objects.exchanges()), ""),
+                new Total("Queues", Formats.number(objects.queues()), Formats.number(mirrored) + " mirrored"),
+                new Total("Consumers", Formats.number(objects.consumers()), ""));
     }
 
     private static String rate(MessageStats stats, MessageStats.Counter counter) {
-        return Words.rate(stats.perSecond(counter));
+        return Formats.rate(stats.perSecond(counter));
     }
 
     private static List<Port> ports(List<ListenerView> listeners) {

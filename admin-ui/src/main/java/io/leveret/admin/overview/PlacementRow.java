@@ -3,7 +3,7 @@ package io.leveret.admin.overview;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
@@ -51,7 +51,7 @@ public record PlacementRow(Shape shape, long count) {
     }
 
     public String queues() {
-        return Words.count(count, "queue");
+        return Formats.count(count, "queue");
     }
 
     /** The list of these queues. */

@@ -6,8 +6,8 @@ import io.leveret.admin.safety.NodeLoss;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -41,7 +41,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
 
         /** "33 queues have no mirroring policy" */
         public String finding() {
-            return Words.count(count, "queue") + (count == 1 ? " has " : " have ") + Verdicts.finding(reason);
+            return Formats.count(count, "queue") + (count == 1 ? " has " : " have ") + Verdicts.finding(reason);
         }
 
         /** The list of these queues. */
@@ -89,9 +89,9 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         long safe = counts.getOrDefault(QueueSafety.Verdict.SAFE, 0L);
         long temporary = counts.getOrDefault(QueueSafety.Verdict.TEMPORARY, 0L);
         return (cluster.hasMajority() && !cluster.hasSpareNode() ? "All queues stop if any running node is lost. " : "")
-                + (safe == 0 ? "" : Words.count(safe, "queue") + " would survive the loss of any one node. ")
+                + (safe == 0 ? "" : Formats.count(safe, "queue") + " would survive the loss of any one node. ")
                 + (temporary == 0
                         ? ""
-                        : "No mirror is needed for " + Words.count(temporary, "exclusive or reply queue") + ".");
+                        : "No mirror is needed for " + Formats.count(temporary, "exclusive or reply queue") + ".");
     }
 }

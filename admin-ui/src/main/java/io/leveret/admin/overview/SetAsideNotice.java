@@ -1,7 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.ClusterState;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.SetAsideSummary;
 import io.leveret.model.view.SetAsideView;
@@ -26,10 +26,10 @@ public record SetAsideNotice(String name, String title, List<Row> rows, String m
                 int more = summary.queues() - summary.first().size();
                 notices.add(new SetAsideNotice(
                         node.name(),
-                        node.name() + " has set aside " + Words.count(summary.messages(), "message") + " of "
-                                + Words.count(summary.queues(), "queue"),
+                        node.name() + " has set aside " + Formats.count(summary.messages(), "message") + " of "
+                                + Formats.count(summary.queues(), "queue"),
                         summary.first().stream().map(SetAsideNotice::row).toList(),
-                        more == 0 ? "" : Words.count(more, "more queue")));
+                        more == 0 ? "" : Formats.count(more, "more queue")));
             }
         }
         return notices;
@@ -39,6 +39,6 @@ public record SetAsideNotice(String name, String title, List<Row> rows, String m
         String queue = entry.name() == null
                 ? "an unknown queue"
                 : "queue '" + entry.name() + "' in virtual host '" + entry.vhost() + "'";
-        return new Row(entry.id(), Words.count(entry.messages(), "message") + " of " + queue, entry.reason());
+        return new Row(entry.id(), Formats.count(entry.messages(), "message") + " of " + queue, entry.reason());
     }
 }

@@ -4,15 +4,15 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.ParameterView;
@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 
 /** /api/parameters and /api/global-parameters. */
 @Api
-@Needs(Tag.POLICYMAKER)
+@RequiresTag(Tag.POLICYMAKER)
 class ParameterApi {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -65,14 +65,14 @@ class ParameterApi {
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
         Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return Answers.of(commands.apply(
+        return ApiResponses.of(commands.apply(
                 Mutation.put(component + " parameter", vhost, name, path(component, vhost, name), value)));
     }
 
     @DeleteMapping("/parameters/{component}/{vhost}/{name}")
     ResponseEntity<Object> delete(
             @PathVariable String component, @PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(
+        return ApiResponses.of(
                 commands.apply(Mutation.delete(component + " parameter", vhost, name, path(component, vhost, name))));
     }
 
@@ -91,19 +91,19 @@ class ParameterApi {
     ResponseEntity<Object> saveGlobal(
             @PathVariable String name, @RequestBody(required = false) byte @Nullable [] body) {
         Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return Answers.of(commands.apply(
+        return ApiResponses.of(commands.apply(
                 Mutation.put("global parameter", "", name, ControlPath.of("global-parameters", name), value)));
     }
 
     @DeleteMapping("/global-parameters/{name}")
     ResponseEntity<Object> deleteGlobal(@PathVariable String name) {
-        return Answers.of(commands.apply(
+        return ApiResponses.of(commands.apply(
                 Mutation.delete("global parameter", "", name, ControlPath.of("global-parameters", name))));
     }
 
     private Object visible(ControlPath path, HttpServletRequest request, SignedInUser user) {
         List<ParameterView> parameters = queries.list(path, ParameterView.class);
-        return ListQuery.of(request).apply(Visible.in(parameters, ParameterView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.in(parameters, ParameterView::vhost, user::maySee));
     }
 
     private static ControlPath path(String component, String vhost, String name) {

@@ -4,15 +4,15 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.view.PolicyView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -51,13 +51,13 @@ class PolicyApi {
     }
 
     @GetMapping("/policies/{vhost}/{name}")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     Object policy(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
         return one(POLICIES, vhost, name, request);
     }
 
     @PutMapping("/policies/{vhost}/{name}")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> save(
             @PathVariable String vhost,
             @PathVariable String name,
@@ -66,9 +66,9 @@ class PolicyApi {
     }
 
     @DeleteMapping("/policies/{vhost}/{name}")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> delete(@PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(
+        return ApiResponses.of(
                 commands.apply(Mutation.delete("policy", vhost, name, ControlPath.of(POLICIES, vhost, name))));
     }
 
@@ -83,13 +83,13 @@ class PolicyApi {
     }
 
     @GetMapping("/operator-policies/{vhost}/{name}")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     Object operatorPolicy(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
         return one(OPERATOR_POLICIES, vhost, name, request);
     }
 
     @PutMapping("/operator-policies/{vhost}/{name}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> saveOperatorPolicy(
             @PathVariable String vhost,
             @PathVariable String name,
@@ -98,15 +98,15 @@ class PolicyApi {
     }
 
     @DeleteMapping("/operator-policies/{vhost}/{name}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> deleteOperatorPolicy(@PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(commands.apply(
+        return ApiResponses.of(commands.apply(
                 Mutation.delete("operator policy", vhost, name, ControlPath.of(OPERATOR_POLICIES, vhost, name))));
     }
 
     private Object all(String path, HttpServletRequest request, SignedInUser user) {
         List<PolicyView> policies = queries.list(ControlPath.of(path), PolicyView.class);
-        return ListQuery.whole(request).apply(Visible.in(policies, PolicyView::vhost, user::maySee));
+        return ListQuery.whole(request).apply(VhostFilter.in(policies, PolicyView::vhost, user::maySee));
     }
 
     private Object one(String path, String vhost, String name, HttpServletRequest request) {
@@ -116,7 +116,7 @@ class PolicyApi {
 
     private ResponseEntity<Object> put(String path, String kind, String vhost, String name, byte @Nullable [] body) {
         JsonBody policy = JsonBody.of(body).require("pattern", "definition");
-        return Answers.of(
+        return ApiResponses.of(
                 commands.apply(Mutation.put(kind, vhost, name, ControlPath.of(path, vhost, name), policy.fields())));
     }
 }

@@ -6,11 +6,11 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.history.PolicyVersion;
-import io.leveret.admin.web.page.Frame;
-import io.leveret.admin.web.page.Question;
+import io.leveret.admin.web.page.Confirmation;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
@@ -43,12 +43,12 @@ final class PolicyDeletion {
         }
     }
 
-    void delete(Target target, Map<String, String> fields, Frame frame, RedirectAttributes flash) {
+    void delete(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         PolicyView policy = queries.get(target.path(), PolicyView.class);
-        if (!Question.isConfirmed(fields)) {
+        if (!Confirmation.isConfirmed(fields)) {
             PolicyPreview effects = preview(() -> queries.get(target.path().plus("deletion"), PolicyPreview.class));
             String lost =
-                    "Its settings end" + (effects == null ? "" : " for " + Words.count(effects.applied(), "queue"))
+                    "Its settings end" + (effects == null ? "" : " for " + Formats.count(effects.applied(), "queue"))
                             + ": " + settings(policy) + ".";
             question("Delete", target, lost, effects, frame).askUnlessConfirmed(fields);
         }
@@ -59,14 +59,14 @@ final class PolicyDeletion {
     }
 
     /** Takes one click, unless it replaces a present version or loses something. */
-    void restore(Target target, Map<String, String> fields, Frame frame, RedirectAttributes flash) {
+    void restore(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         if (!(Json.parse(fields.getOrDefault("version", "")) instanceof ObjectNode version)) {
             flash.addFlashAttribute("refused", "The form has no earlier version of the policy. Take one from History.");
             return;
         }
         // The rights were checked for this virtual host, whichever the version names.
         version.put("vhost", target.vhost()).put("name", target.name());
-        if (!Question.isConfirmed(fields)) {
+        if (!Confirmation.isConfirmed(fields)) {
             PolicyView present = queries.find(target.path(), PolicyView.class).orElse(null);
             PolicyPreview effects =
                     preview(() -> queries.ask(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
@@ -90,23 +90,24 @@ final class PolicyDeletion {
         }
     }
 
-    private static Question question(
-            String verb, Target target, String first, @Nullable PolicyPreview effects, Frame frame) {
+    private static Confirmation question(
+            String verb, Target target, String first, @Nullable PolicyPreview effects, PageFrame frame) {
         String title = verb + " " + target.words() + "?";
         String button = verb + " " + target.kind();
         String back = "/" + target.page();
         if (effects == null) {
-            return Question.of(title, first + " The node cannot tell which mirrors would be dropped.", button, back);
+            return Confirmation.of(
+                    title, first + " The node cannot tell which mirrors would be dropped.", button, back);
         }
         List<String> consequences = new ArrayList<>(List.of(first));
         consequences.add(
                 effects.mirrorsDropped() == 0
                         ? "No mirror would be dropped."
-                        : Words.count(effects.mirrorsDropped(), "mirror")
+                        : Formats.count(effects.mirrorsDropped(), "mirror")
                                 + " would be dropped. The leaders keep their messages. "
                                 + "Mirrors that come back later start empty, and must be synchronised.");
         Preview.losses(effects).forEach(loss -> consequences.add(loss + "."));
-        return new Question(
+        return new Confirmation(
                 title, consequences, Preview.queues(effects, frame.cluster()), button + Preview.costs(effects), back);
     }
 

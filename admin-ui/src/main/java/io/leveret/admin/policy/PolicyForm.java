@@ -2,7 +2,7 @@ package io.leveret.admin.policy;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.form.DefinitionRow;
-import io.leveret.admin.web.text.Refusals;
+import io.leveret.admin.web.text.RefusalTexts;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.Terms;
@@ -137,7 +137,7 @@ public record PolicyForm(
             found.add(new Fault(NAME_FIELD, "Name: a policy needs a name."));
         }
         PolicyValidation.checkPattern(pattern)
-                .ifPresent(fault -> found.add(new Fault(PATTERN_FIELD, Refusals.inWords(fault))));
+                .ifPresent(fault -> found.add(new Fault(PATTERN_FIELD, RefusalTexts.inWords(fault))));
         if (!priority.matches("-?[0-9]{1,9}")) {
             found.add(new Fault(PRIORITY_FIELD, "Priority: must be a whole number."));
         }
@@ -158,7 +158,8 @@ public record PolicyForm(
     /** The form with an error that only the cluster could find. */
     PolicyForm refused(BrokerRefusedException refused) {
         List<Fault> all = new ArrayList<>(faults);
-        all.add(new Fault(FIRST_VALUE_FIELD, Refusals.inWords(refused.error().reason())));
+        all.add(new Fault(
+                FIRST_VALUE_FIELD, RefusalTexts.inWords(refused.error().reason())));
         return new PolicyForm(vhost, name, pattern, applyTo, priority, rows, all);
     }
 
@@ -232,7 +233,7 @@ public record PolicyForm(
             best = !row.isEmpty() && sentence.contains(row.value()) ? i + 1 : best;
         }
         int number = Math.max(best, 1);
-        String words = Refusals.inWords(sentence) + typeHint(sentence, rows);
+        String words = RefusalTexts.inWords(sentence) + typeHint(sentence, rows);
         rows.set(number - 1, rows.get(number - 1).withError(words));
         found.add(new Fault("e-v" + number, words));
     }

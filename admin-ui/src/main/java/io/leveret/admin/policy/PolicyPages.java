@@ -8,9 +8,9 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.DefinitionRow;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.PolicyPreview;
@@ -67,7 +67,7 @@ class PolicyPages {
             @PathVariable String path,
             @RequestParam(defaultValue = "") String in,
             @RequestParam(defaultValue = "") String edit,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             HttpServletRequest request,
             Model model) {
         PolicyForm form = PolicyForm.empty(
@@ -82,7 +82,7 @@ class PolicyPages {
     @PostMapping("/" + KINDS)
     String change(
             @PathVariable String path,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             HttpServletRequest request,
             Model model,
             RedirectAttributes flash) {
@@ -116,7 +116,7 @@ class PolicyPages {
             String path,
             PolicyForm given,
             String agreed,
-            Frame frame,
+            PageFrame frame,
             HttpServletRequest request,
             Model model,
             RedirectAttributes flash) {
@@ -137,7 +137,7 @@ class PolicyPages {
                 return page(new Shown(path, form.refused(refused), preview), frame, request, model);
             }
         }
-        Consent needed = Consent.of(form, effects);
+        PolicyConfirmation needed = PolicyConfirmation.of(form, effects);
         if (preview.isFelt() && !needed.isGivenBy(agreed)) {
             model.addAttribute("confirm", preview.confirmation());
             model.addAttribute("agreed", needed.text());
@@ -158,7 +158,7 @@ class PolicyPages {
     /** The form and the preview beside the list. */
     private record Shown(String path, PolicyForm form, Preview preview) {}
 
-    private String page(Shown shown, Frame frame, HttpServletRequest request, Model model) {
+    private String page(Shown shown, PageFrame frame, HttpServletRequest request, Model model) {
         boolean isOperator = !shown.path().equals(POLICIES);
         List<PolicyUsage> usage = isOperator ? List.of() : usage();
         List<PolicyRow> rows = queries.list(ControlPath.of(shown.path()), PolicyView.class).stream()
@@ -182,7 +182,7 @@ class PolicyPages {
         return VIEW;
     }
 
-    private Preview preview(String path, PolicyForm form, Frame frame) {
+    private Preview preview(String path, PolicyForm form, PageFrame frame) {
         if (form.isUntouched()) {
             return Preview.note("Fill in the form to see a preview.");
         }

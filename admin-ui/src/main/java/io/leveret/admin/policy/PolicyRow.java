@@ -1,8 +1,8 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.view.PolicyView;
@@ -27,11 +27,11 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
     }
 
     public String applied() {
-        return usage == null ? Words.UNKNOWN : "applies to " + Words.number(usage.applied());
+        return usage == null ? Formats.UNKNOWN : "applies to " + Formats.number(usage.applied());
     }
 
     public String matched() {
-        return usage == null ? "" : "matches " + Words.number(usage.matched());
+        return usage == null ? "" : "matches " + Formats.number(usage.matched());
     }
 
     public boolean matchesNothing() {
@@ -63,7 +63,7 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
     }
 
     private String sentence(PolicyTie tie) {
-        String start = "with " + tie.with() + " on " + Words.count(tie.queues(), "queue") + "; " + tie.applies()
+        String start = "with " + tie.with() + " on " + Formats.count(tie.queues(), "queue") + "; " + tie.applies()
                 + " applies, its name sorts first";
         return tie.applies().equals(policy.name()) ? start : start + ". Give one of them another priority.";
     }

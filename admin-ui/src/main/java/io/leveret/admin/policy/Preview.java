@@ -3,8 +3,8 @@ package io.leveret.admin.policy;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Refusals;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.RefusalTexts;
 import io.leveret.model.control.PolicyPreview;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
 
     /** The node gave no preview, so saving may do any harm. */
     static Preview refused(BrokerRefusedException refused) {
-        String note = "No preview: " + Refusals.inWords(refused.error().reason());
+        String note = "No preview: " + RefusalTexts.inWords(refused.error().reason());
         return new Preview(List.of(), List.of(), List.of(), note, "Save without a preview");
     }
 
@@ -38,17 +38,17 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         List<Line> lines = new ArrayList<>();
         String applied = preview.applied() == preview.matched()
                 ? "it would apply to all"
-                : "it would apply to " + Words.number(preview.applied());
+                : "it would apply to " + Formats.number(preview.applied());
         lines.add(new Line(
-                Words.number(preview.matched()),
+                Formats.number(preview.matched()),
                 (preview.matched() == 1 ? "queue matches, " : "queues match, ") + applied));
         lines.add(new Line(
-                Words.number(preview.leadersMoved()), preview.leadersMoved() == 1 ? "leader moves" : "leaders move"));
+                Formats.number(preview.leadersMoved()), preview.leadersMoved() == 1 ? "leader moves" : "leaders move"));
         lines.add(new Line(
-                Words.bytes(preview.bytesToCopy()),
-                "to copy, for " + Words.count(preview.mirrorsAdded(), "new mirror")));
+                Formats.bytes(preview.bytesToCopy()),
+                "to copy, for " + Formats.count(preview.mirrorsAdded(), "new mirror")));
         lines.add(new Line(
-                Words.number(preview.mirrorsDropped()),
+                Formats.number(preview.mirrorsDropped()),
                 (preview.mirrorsDropped() == 1 ? "mirror is" : "mirrors are")
                         + " dropped, after the new ones are in sync"));
         return new Preview(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
@@ -65,7 +65,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                 .forEach(tie -> pills.add(Pill.of(
                         "warn",
                         "Ties with " + tie.with() + ": both have priority " + tie.priority() + " on "
-                                + Words.count(tie.queues(), "queue") + ". " + tie.applies()
+                                + Formats.count(tie.queues(), "queue") + ". " + tie.applies()
                                 + " would apply: its name sorts first."
                                 + (tie.applies().equals(name) ? "" : " Give it another priority."))));
         losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
@@ -79,9 +79,9 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
     static List<String> losses(PolicyPreview preview) {
         List<String> losses = new ArrayList<>();
         if (preview.lessSafe() > 0) {
-            losses.add(Words.count(preview.lessSafe(), "queue") + " would have fewer copies in sync");
+            losses.add(Formats.count(preview.lessSafe(), "queue") + " would have fewer copies in sync");
         }
-        Harm.done(preview).map(Harm::sentence).forEach(losses::add);
+        PolicyRisk.done(preview).map(PolicyRisk::sentence).forEach(losses::add);
         return losses;
     }
 
@@ -118,15 +118,15 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
     static String costs(PolicyPreview preview) {
         List<String> parts = new ArrayList<>();
         if (preview.leadersMoved() > 0) {
-            parts.add("move " + Words.count(preview.leadersMoved(), "leader"));
+            parts.add("move " + Formats.count(preview.leadersMoved(), "leader"));
         }
         if (preview.bytesToCopy() > 0) {
-            parts.add("copy " + Words.bytes(preview.bytesToCopy()));
+            parts.add("copy " + Formats.bytes(preview.bytesToCopy()));
         }
         if (preview.mirrorsDropped() > 0) {
-            parts.add("drop " + Words.count(preview.mirrorsDropped(), "mirror"));
+            parts.add("drop " + Formats.count(preview.mirrorsDropped(), "mirror"));
         }
-        Harm.done(preview).map(Harm::cost).forEach(parts::add);
+        PolicyRisk.done(preview).map(PolicyRisk::cost).forEach(parts::add);
         return parts.isEmpty() ? "" : ", " + String.join(", ", parts);
     }
 }

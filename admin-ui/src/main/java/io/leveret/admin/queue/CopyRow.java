@@ -1,7 +1,7 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.safety.CopyMark;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ReplicaView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ public record CopyRow(CopyMark mark) {
         if (mark.replica().role().equals(ReplicaView.LEADER)) {
             return "";
         }
-        return behind == null ? "unknown" : Words.number(behind);
+        return behind == null ? "unknown" : Formats.number(behind);
     }
 
     public ReplicaView.@Nullable SyncView sync() {
@@ -26,12 +26,12 @@ public record CopyRow(CopyMark mark) {
         if (sync == null) {
             return "";
         }
-        String left = Words.bytes(sync.bytesLeft()) + " left";
+        String left = Formats.bytes(sync.bytesLeft()) + " left";
         if (sync.bytesPerSecond() <= 0) {
             return left;
         }
-        return left + " at " + Words.bytes(sync.bytesPerSecond()) + "/s, about "
-                + Words.duration(Duration.ofSeconds(sync.bytesLeft() / sync.bytesPerSecond() + 1));
+        return left + " at " + Formats.bytes(sync.bytesPerSecond()) + "/s, about "
+                + Formats.duration(Duration.ofSeconds(sync.bytesLeft() / sync.bytesPerSecond() + 1));
     }
 
     public String note() {

@@ -1,7 +1,7 @@
 package io.leveret.admin.queue;
 
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
-import io.leveret.admin.web.text.Words;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,12 @@ public record FetchedRow(String head, String properties, String payload) impleme
         String exchange = message.path("exchange").asString("");
         String encoding = message.path("payload_encoding").asString("");
         long bytes = message.path("payload_bytes").asLong(0);
-        String head = Words.number(message.path("message_count").asLong(0)) + " remain. Exchange "
+        String head = Formats.number(message.path("message_count").asLong(0)) + " remain. Exchange "
                 + (exchange.isEmpty() ? "(default)" : exchange) + ", key "
                 + message.path("routing_key").asString("")
                 + (message.path("redelivered").asBoolean(false) ? ", redelivered" : "") + ", "
-                + Words.bytes(bytes)
-                + (bytes > PAYLOAD_BYTES_MAX ? ", cut after the first " + Words.bytes(PAYLOAD_BYTES_MAX) : "")
+                + Formats.bytes(bytes)
+                + (bytes > PAYLOAD_BYTES_MAX ? ", cut after the first " + Formats.bytes(PAYLOAD_BYTES_MAX) : "")
                 + (encoding.equals("base64") ? ", shown as base64" : "");
         JsonNode properties = message.path("properties");
         return new FetchedRow(

@@ -2,8 +2,8 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
 import java.time.Instant;
@@ -25,7 +25,7 @@ public record MoveRow(String vhost, MoveView move) {
     }
 
     public String started() {
-        return "Started " + Words.time(Instant.ofEpochMilli(move.startedAtMillis())) + " UTC on " + move.node();
+        return "Started " + Formats.time(Instant.ofEpochMilli(move.startedAtMillis())) + " UTC on " + move.node();
     }
 
     public Pill state() {
@@ -45,7 +45,7 @@ public record MoveRow(String vhost, MoveView move) {
 
     public String sentence() {
         String reason = move.reason();
-        String moved = Words.number(move.moved()) + " of " + Words.count(move.total(), "message") + " moved."
+        String moved = Formats.number(move.moved()) + " of " + Formats.count(move.total(), "message") + " moved."
                 + (reason == null ? "" : " " + FormAction.sentence(reason));
         if (!move.hasEnded() || handled() >= move.total()) {
             return moved;
@@ -59,13 +59,13 @@ public record MoveRow(String vhost, MoveView move) {
     public List<Destination> destinations() {
         return move.destinations().entrySet().stream()
                 .map(each -> new Destination(
-                        each.getKey(), Paths.queue(vhost, each.getKey()), Words.number(each.getValue())))
+                        each.getKey(), Paths.queue(vhost, each.getKey()), Formats.number(each.getValue())))
                 .toList();
     }
 
     public List<String> kept() {
         return move.kept().entrySet().stream()
-                .map(each -> Words.number(each.getValue()) + " left here, because " + each.getKey())
+                .map(each -> Formats.number(each.getValue()) + " left here, because " + each.getKey())
                 .toList();
     }
 }

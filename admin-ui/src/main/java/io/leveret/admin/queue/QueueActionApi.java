@@ -2,10 +2,10 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
@@ -40,7 +40,7 @@ class QueueActionApi {
                 fields.text("action", ""),
                 fields.has("destination") ? fields.text("destination", "") : null,
                 fields.has("count") ? Integer.valueOf(fields.integer("count", 0)) : null);
-        return Answers.of(commands.apply(QueueMutations.move(vhost, name, request)));
+        return ApiResponses.of(commands.apply(QueueMutations.move(vhost, name, request)));
     }
 
     @GetMapping("/queues/{vhost}/{name}/moves")
@@ -50,7 +50,7 @@ class QueueActionApi {
 
     @DeleteMapping("/queues/{vhost}/{name}/moves")
     ResponseEntity<Object> cancel(@PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(commands.apply(QueueMutations.cancelMove(vhost, name)));
+        return ApiResponses.of(commands.apply(QueueMutations.cancelMove(vhost, name)));
     }
 
     @GetMapping("/queues/{vhost}/{name}/tail")
@@ -59,12 +59,12 @@ class QueueActionApi {
     }
 
     @PutMapping("/queues/{vhost}/{name}/leader")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> moveLeader(
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
         String node = JsonBody.of(body).require("node").text("node", "");
-        return Answers.of(commands.apply(QueueMutations.moveLeader(vhost, name, node)));
+        return ApiResponses.of(commands.apply(QueueMutations.moveLeader(vhost, name, node)));
     }
 }

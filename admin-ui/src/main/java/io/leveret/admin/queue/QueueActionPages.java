@@ -4,15 +4,15 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
@@ -46,12 +46,12 @@ class QueueActionPages {
             @RequestParam String in,
             @RequestParam String name,
             @RequestParam(defaultValue = "") String started,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             Model model) {
         ControlPath path = open(in, name, frame, model);
         QueueFigures figures = queries.get(path, QueueView.class).figures();
         List<MoveView> moves = queries.list(path.plus("moves"), MoveView.class);
-        model.addAttribute("ready", Words.number(figures == null ? null : figures.ready()));
+        model.addAttribute("ready", Formats.number(figures == null ? null : figures.ready()));
         model.addAttribute(
                 "moves", moves.stream().map(each -> new MoveRow(in, each)).toList());
         model.addAttribute(
@@ -65,7 +65,7 @@ class QueueActionPages {
             @RequestParam String in,
             @RequestParam String name,
             @RequestParam Map<String, String> fields,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
         String back = "redirect:" + Paths.moves(in, name);
@@ -100,7 +100,7 @@ class QueueActionPages {
     String cancel(
             @RequestParam String in,
             @RequestParam String name,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
         FormAction.run(flash, () -> {
@@ -111,7 +111,8 @@ class QueueActionPages {
     }
 
     @GetMapping("/queue/tail")
-    String tail(@RequestParam String in, @RequestParam String name, @ModelAttribute("frame") Frame frame, Model model) {
+    String tail(
+            @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         List<TailRow> rows = new ArrayList<>();
         queries.list(open(in, name, frame, model).plus("tail"), TailedMessage.class)
                 .forEach(each -> rows.add(0, new TailRow(each)));
@@ -120,7 +121,7 @@ class QueueActionPages {
     }
 
     @PostMapping("/queue/leader")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String moveLeader(
             @RequestParam String in, @RequestParam String name, @RequestParam String node, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
@@ -130,7 +131,7 @@ class QueueActionPages {
         return "redirect:" + Paths.queue(in, name);
     }
 
-    private static ControlPath open(String in, String name, Frame frame, Model model) {
+    private static ControlPath open(String in, String name, PageFrame frame, Model model) {
         NoAccessException.unlessVisible(frame.user(), in);
         model.addAttribute("vhost", in).addAttribute("name", name).addAttribute("queueLink", Paths.queue(in, name));
         return QueueMutations.path(in, name);

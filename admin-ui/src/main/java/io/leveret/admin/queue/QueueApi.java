@@ -4,16 +4,16 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.QueueList;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.QueueAction;
@@ -68,7 +68,7 @@ class QueueApi {
         JsonNode queue = ApiProblem.found(queries.find(
                 SampleWindows.of(request, listPath(request, QueueMutations.path(vhost, name))), JsonNode.class));
         return ListQuery.columns(
-                request, WithoutStatistics.isWanted(request) ? WithoutStatistics.of(queue, request) : queue);
+                request, QueueWithoutStatistics.isWanted(request) ? QueueWithoutStatistics.of(queue, request) : queue);
     }
 
     @PutMapping("/queues/{vhost}/{name}")
@@ -87,7 +87,7 @@ class QueueApi {
                 queue.bool("auto_delete", false),
                 queue.object("arguments"),
                 node.isEmpty() ? null : node);
-        return Answers.of(commands.apply(QueueMutations.declare(vhost, name, declaration)));
+        return ApiResponses.of(commands.apply(QueueMutations.declare(vhost, name, declaration)));
     }
 
     @DeleteMapping("/queues/{vhost}/{name}")
@@ -96,7 +96,7 @@ class QueueApi {
             @PathVariable String name,
             @RequestParam(name = "if-unused", defaultValue = "false") String ifUnused,
             @RequestParam(name = "if-empty", defaultValue = "false") String ifEmpty) {
-        return Answers.of(
+        return ApiResponses.of(
                 commands.apply(QueueMutations.delete(vhost, name, "true".equals(ifUnused), "true".equals(ifEmpty))));
     }
 
@@ -108,7 +108,7 @@ class QueueApi {
 
     @DeleteMapping("/queues/{vhost}/{name}/contents")
     ResponseEntity<Object> purge(@PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(commands.apply(QueueMutations.purge(vhost, name)));
+        return ApiResponses.of(commands.apply(QueueMutations.purge(vhost, name)));
     }
 
     @PostMapping("/queues/{vhost}/{name}/get")
@@ -132,11 +132,11 @@ class QueueApi {
                 ackMode,
                 encoding,
                 wanted.has("truncate") ? Integer.valueOf(wanted.integer("truncate", 0)) : null);
-        return Answers.of(commands.apply(QueueMutations.fetch(vhost, name, request)));
+        return ApiResponses.of(commands.apply(QueueMutations.fetch(vhost, name, request)));
     }
 
     @PostMapping("/queues/{vhost}/{name}/actions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> act(
             @PathVariable String vhost,
             @PathVariable String name,
@@ -145,11 +145,11 @@ class QueueApi {
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ApiProblem.badRequest(List.of("unknown", action));
         }
-        return Answers.of(commands.apply(QueueMutations.act(vhost, name, action)));
+        return ApiResponses.of(commands.apply(QueueMutations.act(vhost, name, action)));
     }
 
     private static ControlPath listPath(HttpServletRequest request, ControlPath path) {
-        boolean isPlain = WithoutStatistics.isWanted(request) && !WithoutStatistics.isWithTotals(request);
+        boolean isPlain = QueueWithoutStatistics.isWanted(request) && !QueueWithoutStatistics.isWithTotals(request);
         return isPlain ? path.withoutStatistics() : path;
     }
 
@@ -160,7 +160,7 @@ class QueueApi {
             return query.pageByNames(keys, page -> shown(queueList.freshRows(page), request));
         }
         List<QueueView> queues = queries.list(listPath(request, whole), QueueView.class);
-        return query.apply(shown(Visible.in(queues, QueueView::vhost, isShown), request));
+        return query.apply(shown(VhostFilter.in(queues, QueueView::vhost, isShown), request));
     }
 
     /** The queues of these vhosts, in the order of the whole list; none when the node cannot tell the names alone. */
@@ -174,9 +174,9 @@ class QueueApi {
     }
 
     private static List<?> shown(List<QueueView> queues, HttpServletRequest request) {
-        return WithoutStatistics.isWanted(request)
+        return QueueWithoutStatistics.isWanted(request)
                 ? queues.stream()
-                        .map(queue -> WithoutStatistics.of(Json.tree(queue), request))
+                        .map(queue -> QueueWithoutStatistics.of(Json.tree(queue), request))
                         .toList()
                 : queues;
     }

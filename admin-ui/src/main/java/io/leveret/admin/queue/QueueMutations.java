@@ -2,7 +2,7 @@ package io.leveret.admin.queue;
 
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.control.PublishRequest;
@@ -41,7 +41,7 @@ final class QueueMutations {
                 "publish to",
                 subject(vhost, name),
                 "POST",
-                ControlPath.of("exchanges", vhost, Words.DEFAULT_EXCHANGE, "publish"),
+                ControlPath.of("exchanges", vhost, Formats.DEFAULT_EXCHANGE, "publish"),
                 message);
     }
 

@@ -12,14 +12,14 @@ import io.leveret.admin.web.chart.ObjectCharts;
 import io.leveret.admin.web.form.FormFaultException;
 import io.leveret.admin.web.form.FormMessage;
 import io.leveret.admin.web.form.FormPairs;
-import io.leveret.admin.web.form.TypedForm;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.form.SubmittedForm;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.page.Question;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.QueueAction;
@@ -55,20 +55,23 @@ class QueuePage {
         this.clock = clock;
     }
 
-    @GetMapping("/queues/{in}/{name}")
+    @GetMapping("/queues/{vhost}/{name}")
     String queue(
-            @PathVariable String in, @PathVariable String name, @ModelAttribute("frame") Frame frame, Model model) {
-        return page(in, name, frame, model);
+            @PathVariable String vhost,
+            @PathVariable String name,
+            @ModelAttribute("frame") PageFrame frame,
+            Model model) {
+        return page(vhost, name, frame, model);
     }
 
     /** Takes the name from the query, for names that cannot be part of a path. */
     @GetMapping("/queue")
     String oddQueue(
-            @RequestParam("vhost") String in,
+            @RequestParam String vhost,
             @RequestParam String name,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        return page(in, name, frame, model);
+        return page(vhost, name, frame, model);
     }
 
     /**
@@ -76,25 +79,25 @@ class QueuePage {
      */
     @PostMapping("/queue")
     String change(
-            @RequestParam String in,
+            @RequestParam("in") String vhost,
             @RequestParam String name,
             @RequestParam("do") String what,
             @RequestParam Map<String, String> fields,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
-        String back = "redirect:" + Paths.queue(in, name);
-        TypedForm form = TypedForm.of(what, fields);
+        NoAccessException.unlessVisible(frame.user(), vhost);
+        String back = "redirect:" + Paths.queue(vhost, name);
+        SubmittedForm form = SubmittedForm.of(what, fields);
         form.keep(flash);
         try {
             switch (what) {
-                case "sync", "cancel_sync" -> synchronise(in, name, what, frame, flash);
-                case "publish" -> publish(in, name, fields, flash);
-                case "get" -> fetch(in, name, fields, flash);
-                case "bind" -> bind(in, name, fields, flash);
-                case "unbind" -> unbind(in, name, fields, flash);
-                case "purge" -> purge(in, name, fields, flash);
-                case "delete" -> back = delete(in, name, fields, flash);
+                case "sync", "cancel_sync" -> synchronise(vhost, name, what, frame, flash);
+                case "publish" -> publish(vhost, name, fields, flash);
+                case "get" -> fetch(vhost, name, fields, flash);
+                case "bind" -> bind(vhost, name, fields, flash);
+                case "unbind" -> unbind(vhost, name, fields, flash);
+                case "purge" -> purge(vhost, name, fields, flash);
+                case "delete" -> back = delete(vhost, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
         } catch (FormFaultException wrong) {
@@ -105,9 +108,9 @@ class QueuePage {
         return back;
     }
 
-    private String page(String in, String name, Frame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), in);
-        QueueView queue = queries.get(QueueMutations.path(in, name), QueueView.class);
+    private String page(String vhost, String name, PageFrame frame, Model model) {
+        NoAccessException.unlessVisible(frame.user(), vhost);
+        QueueView queue = queries.get(QueueMutations.path(vhost, name), QueueView.class);
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
         model.addAttribute("copies", row.copies().stream().map(CopyRow::new).toList());
@@ -115,12 +118,12 @@ class QueuePage {
                 "effective",
                 PolicyExplanation.of(
                         queue,
-                        policy("policies", in, queue.policy()),
-                        policy("operator-policies", in, queue.operatorPolicy())));
+                        policy("policies", vhost, queue.policy()),
+                        policy("operator-policies", vhost, queue.operatorPolicy())));
         model.addAttribute(
-                "bindings", queries.list(QueueMutations.path(in, name).plus("bindings"), BindingView.class));
+                "bindings", queries.list(QueueMutations.path(vhost, name).plus("bindings"), BindingView.class));
         model.addAttribute("consumers", queue.consumerDetails() == null ? List.of() : queue.consumerDetails());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.QUEUE, in, name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.QUEUE, vhost, name));
         return "queue/page";
     }
 
@@ -131,16 +134,16 @@ class QueuePage {
                         .orElse(null);
     }
 
-    private void synchronise(String in, String name, String what, Frame frame, RedirectAttributes flash) {
+    private void synchronise(String vhost, String name, String what, PageFrame frame, RedirectAttributes flash) {
         NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
-        commands.apply(QueueMutations.act(in, name, what));
+        commands.apply(QueueMutations.act(vhost, name, what));
         flash.addFlashAttribute(
                 "done",
                 what.equals(QueueAction.SYNC) ? "Synchronisation has started." : "Synchronisation is cancelled.");
     }
 
-    private void publish(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
-        CommandAnswer answer = commands.apply(QueueMutations.publish(in, name, FormMessage.of(fields, name)));
+    private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
+        CommandAnswer answer = commands.apply(QueueMutations.publish(vhost, name, FormMessage.of(fields, name)));
         JsonNode outcome = Json.parse(answer.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");
@@ -153,66 +156,66 @@ class QueuePage {
         }
     }
 
-    private void fetch(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void fetch(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String count = fields.getOrDefault("count", "1");
         int wanted = count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(FETCH_MAX, Integer.parseInt(count))) : 1;
         String mode = fields.getOrDefault("ackmode", "ack_requeue_true");
         FetchRequest request =
                 new FetchRequest(wanted, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.PAYLOAD_BYTES_MAX);
         if (!mode.endsWith("_requeue_true")) {
-            beforeRemoving(in, name, mode, wanted).askUnlessConfirmed(fields);
+            beforeRemoving(vhost, name, mode, wanted).askUnlessConfirmed(fields);
         }
-        CommandAnswer answer = commands.apply(QueueMutations.fetch(in, name, request));
+        CommandAnswer answer = commands.apply(QueueMutations.fetch(vhost, name, request));
         List<FetchedRow> messages = FetchedRow.all(answer.body());
         flash.addFlashAttribute("messages", messages);
     }
 
-    private static Question beforeRemoving(String in, String name, String mode, int count) {
+    private static Confirmation beforeRemoving(String vhost, String name, String mode, int count) {
         boolean isTaken = mode.startsWith("ack");
-        String action = (isTaken ? "Take up to " : "Drop up to ") + Words.count(count, "message");
-        return new Question(
+        String action = (isTaken ? "Take up to " : "Drop up to ") + Formats.count(count, "message");
+        return new Confirmation(
                 action + " from " + name + "?",
                 List.of(
                         isTaken
                                 ? "The messages leave the queue for good. No consumer gets them."
                                 : "The messages go to the queue’s dead-letter exchange. Without one they are lost.",
                         "The next page shows them once, and of each payload only the first "
-                                + Words.bytes(FetchedRow.PAYLOAD_BYTES_MAX) + "."),
+                                + Formats.bytes(FetchedRow.PAYLOAD_BYTES_MAX) + "."),
                 List.of(),
                 action,
-                Paths.queue(in, name));
+                Paths.queue(vhost, name));
     }
 
-    private void bind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void bind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
         BindingDeclaration declaration =
                 new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
-        commands.apply(BindingMutations.bind(in, source, "q", name, declaration));
+        commands.apply(BindingMutations.bind(vhost, source, "q", name, declaration));
         flash.addFlashAttribute("done", "Bound to " + source + ".");
     }
 
-    private void unbind(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
-        Question.beforeUnbinding(source, name, Paths.queue(in, name)).askUnlessConfirmed(fields);
-        commands.apply(BindingMutations.unbind(in, source, "q", name, fields.getOrDefault("key", "~")));
+        Confirmation.beforeUnbinding(source, name, Paths.queue(vhost, name)).askUnlessConfirmed(fields);
+        commands.apply(BindingMutations.unbind(vhost, source, "q", name, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + source + ".");
     }
 
-    private void purge(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private void purge(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         if (!isConfirmed(name, fields, flash)) {
             return;
         }
-        commands.apply(QueueMutations.purge(in, name));
+        commands.apply(QueueMutations.purge(vhost, name));
         flash.addFlashAttribute("done", "The ready messages are deleted. Unacked messages stay.");
     }
 
-    private String delete(String in, String name, Map<String, String> fields, RedirectAttributes flash) {
+    private String delete(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         if (!isConfirmed(name, fields, flash)) {
-            return "redirect:" + Paths.queue(in, name);
+            return "redirect:" + Paths.queue(vhost, name);
         }
-        commands.apply(QueueMutations.delete(in, name, false, false));
-        flash.addFlashAttribute("done", "Queue " + name + " in " + in + " is deleted.");
-        flash.addFlashAttribute("doneLink", Paths.history("queue", in, name));
+        commands.apply(QueueMutations.delete(vhost, name, false, false));
+        flash.addFlashAttribute("done", "Queue " + name + " in " + vhost + " is deleted.");
+        flash.addFlashAttribute("doneLink", Paths.history("queue", vhost, name));
         return "redirect:/queues";
     }
 

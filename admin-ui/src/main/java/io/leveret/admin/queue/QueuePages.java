@@ -6,18 +6,18 @@ import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.form.FormFaultException;
-import io.leveret.admin.web.form.TypedForm;
+import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ColumnChoice;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.page.Verdicts;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
@@ -81,7 +81,7 @@ class QueuePages {
     record Quick(Pill pill, String link, boolean isCurrent) {}
 
     @GetMapping("/queues")
-    String list(@ModelAttribute("frame") Frame frame, HttpServletRequest request, Model model) {
+    String list(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<QueueSafety> groups = frame.judged(queueList.groups());
         PageQuery query = PageQuery.of(request);
         TableList<ListedQueue> page = ListedQueue.page(
@@ -111,10 +111,10 @@ class QueuePages {
             @RequestParam String in,
             @RequestParam String name,
             @RequestParam Map<String, String> fields,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessVisible(frame.user(), in);
-        TypedForm form = TypedForm.of("add", fields);
+        SubmittedForm form = SubmittedForm.of("add", fields);
         if (QueueHints.EDITOR.isPressed(form)) {
             QueueHints.EDITOR.pressed(form).keep(flash);
             return "redirect:/queues";
@@ -146,7 +146,7 @@ class QueuePages {
                 Pill.of(
                         "",
                         "All "
-                                + Words.number(groups.stream()
+                                + Formats.number(groups.stream()
                                         .mapToLong(QueueSafety::count)
                                         .sum())),
                 "?",
@@ -168,7 +168,7 @@ class QueuePages {
         Map<String, Long> leaders = new TreeMap<>();
         groups.forEach(group -> leaders.merge(String.valueOf(group.queue().leader()), (long) group.count(), Long::sum));
         leaders.forEach((node, count) -> quick.add(new Quick(
-                new Pill("leader", cluster.shortName(node) + " leads " + Words.number(count), node),
+                new Pill("leader", cluster.shortName(node) + " leads " + Formats.number(count), node),
                 "?leader=" + PercentEncoding.encode(node),
                 now.equals("leader=" + PercentEncoding.encode(node)))));
         return quick;
@@ -182,7 +182,7 @@ class QueuePages {
                 .mapToLong(QueueSafety::count)
                 .sum();
         if (count > 0 || now.equals(query)) {
-            quick.add(new Quick(Pill.of(kind, text + " " + Words.number(count)), "?" + query, now.equals(query)));
+            quick.add(new Quick(Pill.of(kind, text + " " + Formats.number(count)), "?" + query, now.equals(query)));
         }
     }
 

@@ -5,8 +5,8 @@ import io.leveret.admin.safety.CopyMark;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
@@ -28,12 +28,12 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     /** A number in a cell. Zero is muted, and an unknown number is a dash. */
     public record Figure(String text, String css) {
         static Figure of(@Nullable Long value) {
-            return new Figure(Words.number(value), Objects.equals(value, 0L) ? "num zero" : "num");
+            return new Figure(Formats.number(value), Objects.equals(value, 0L) ? "num zero" : "num");
         }
 
         static Figure rate(@Nullable MessageStats stats, MessageStats.Counter counter) {
             double rate = stats == null ? 0 : stats.perSecond(counter);
-            return new Figure(Words.rate(rate), rate == 0 ? "num zero" : "num");
+            return new Figure(Formats.rate(rate), rate == 0 ? "num zero" : "num");
         }
     }
 
@@ -135,7 +135,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
             case LOSES_MESSAGES ->
                 safety.messagesAtRisk() == null
                         ? "unsynced messages lost with " + node
-                        : Words.number(safety.messagesAtRisk()) + " lost with " + node;
+                        : Formats.number(safety.messagesAtRisk()) + " lost with " + node;
             case AWAY -> "unavailable without " + node;
             case GONE -> "lost with " + node;
             case FAILS_OVER, NACKS, NOTHING -> "";
@@ -171,7 +171,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         if (safety.isSyncing()) {
             return Pill.of("busy", "syncing");
         }
-        return Pill.of("flow".equals(state) ? "warn" : "", state == null ? Words.UNKNOWN : state);
+        return Pill.of("flow".equals(state) ? "warn" : "", state == null ? Formats.UNKNOWN : state);
     }
 
     public Figure ready() {
@@ -203,16 +203,16 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     public String consumers() {
         QueueFigures figures = queue().figures();
-        return Words.number(figures == null ? null : figures.consumers());
+        return Formats.number(figures == null ? null : figures.consumers());
     }
 
     public String memory() {
         QueueFigures figures = queue().figures();
-        return Words.bytes(figures == null ? null : figures.memory());
+        return Formats.bytes(figures == null ? null : figures.memory());
     }
 
     public String bytes() {
         QueueFigures figures = queue().figures();
-        return Words.bytes(figures == null ? null : figures.bytes());
+        return Formats.bytes(figures == null ? null : figures.bytes());
     }
 }

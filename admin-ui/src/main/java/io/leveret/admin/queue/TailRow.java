@@ -1,8 +1,8 @@
 package io.leveret.admin.queue;
 
 import io.leveret.admin.web.page.Pill;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
-import io.leveret.admin.web.text.Words;
 import io.leveret.model.view.TailedMessage;
 
 /** A message in the tail of a queue, as the page shows it. */
@@ -13,11 +13,11 @@ public record TailRow(TailedMessage message) {
 
     public String head() {
         TailedMessage.Content content = message.content();
-        String size = Words.bytes(message.payloadBytes());
+        String size = Formats.bytes(message.payloadBytes());
         if (content == null) {
             return size + " on disk, not read for this page";
         }
-        return "Exchange " + Words.exchange(content.exchange()) + ", key “" + content.routingKey() + "”, " + size
+        return "Exchange " + Formats.exchange(content.exchange()) + ", key “" + content.routingKey() + "”, " + size
                 + (content.isCut() ? ", only the beginning" : "")
                 + (content.payloadEncoding().equals("base64") ? ", shown as base64" : "");
     }

@@ -3,14 +3,14 @@ package io.leveret.admin.shovel;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.view.ShovelView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -31,20 +31,20 @@ class ShovelApi {
     }
 
     @GetMapping("/shovels")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object shovels(HttpServletRequest request, SignedInUser user) {
         List<ShovelView> shovels = queries.list(ControlPath.of("shovels"), ShovelView.class);
-        return ListQuery.of(request).apply(Visible.in(shovels, ShovelView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.in(shovels, ShovelView::vhost, user::maySee));
     }
 
     @GetMapping("/shovels/{vhost}")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object shovels(@PathVariable String vhost) {
         return queries.list(ControlPath.of("shovels", vhost), ShovelView.class);
     }
 
     @GetMapping("/shovels/vhost/{vhost}/{name}")
-    @Needs(Tag.MONITORING)
+    @RequiresTag(Tag.MONITORING)
     Object shovel(@PathVariable String vhost, @PathVariable String name) {
         return ApiProblem.found(queries.list(ControlPath.of("shovels", vhost), ShovelView.class).stream()
                 .filter(each -> each.name().equals(name))
@@ -52,14 +52,14 @@ class ShovelApi {
     }
 
     @DeleteMapping("/shovels/vhost/{vhost}/{name}")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> delete(@PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(commands.apply(ShovelMutations.delete(vhost, name)));
+        return ApiResponses.of(commands.apply(ShovelMutations.delete(vhost, name)));
     }
 
     @DeleteMapping("/shovels/vhost/{vhost}/{name}/restart")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> restart(@PathVariable String vhost, @PathVariable String name) {
-        return Answers.of(commands.apply(ShovelMutations.restart(vhost, name)));
+        return ApiResponses.of(commands.apply(ShovelMutations.restart(vhost, name)));
     }
 }

@@ -5,12 +5,12 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.page.Question;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.ShovelView;
@@ -48,8 +48,8 @@ class ShovelPages {
     }
 
     @GetMapping("/shovels")
-    @Needs(Tag.POLICYMAKER)
-    String shovels(@ModelAttribute("frame") Frame frame, Model model) {
+    @RequiresTag(Tag.POLICYMAKER)
+    String shovels(@ModelAttribute("frame") PageFrame frame, Model model) {
         model.addAttribute(
                 "rows",
                 queries.list(ControlPath.of("shovels"), ShovelView.class).stream()
@@ -60,18 +60,18 @@ class ShovelPages {
     }
 
     @PostMapping("/shovels")
-    @Needs(Tag.POLICYMAKER)
+    @RequiresTag(Tag.POLICYMAKER)
     String change(
             @RequestParam Map<String, String> fields,
             @RequestParam String vhost,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         NoAccessException.unlessPolicies(frame.user(), vhost);
         String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
-                    Question.of(
+                    Confirmation.of(
                                     "Delete shovel " + name + " in " + vhost + "?",
                                     "It moves no more messages, and History does not keep the passwords of its URIs. "
                                             + "To stop it for a while, pause it.",

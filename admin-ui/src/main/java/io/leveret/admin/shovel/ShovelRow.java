@@ -2,7 +2,7 @@ package io.leveret.admin.shovel;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.page.Pill;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ShovelView;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
     private static String end(@Nullable String queue, @Nullable String exchange, @Nullable String uri) {
         String what = queue != null
                 ? "queue " + queue
-                : exchange != null ? "exchange " + Words.exchange(exchange) : "the exchange of each message";
+                : exchange != null ? "exchange " + Formats.exchange(exchange) : "the exchange of each message";
         return uri == null ? what : what + " at " + uri;
     }
 
@@ -47,7 +47,7 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
 
     /** {@code 1,204, the last at 2026-03-12 09:14:03} */
     public String moved() {
-        String count = Words.number(shovel.moved());
+        String count = Formats.number(shovel.moved());
         return shovel.movedAt() == null ? count : count + ", the last at " + shovel.movedAt();
     }
 
@@ -56,14 +56,14 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
         if (shovel.waiting() == null) {
             return null;
         }
-        String messages = Words.count(shovel.waiting(), "message");
+        String messages = Formats.count(shovel.waiting(), "message");
         return shovel.lagSeconds() == null
                 ? messages + " behind"
-                : messages + " and " + Words.count(shovel.lagSeconds(), "second") + " behind";
+                : messages + " and " + Formats.count(shovel.lagSeconds(), "second") + " behind";
     }
 
     public String node() {
         String node = shovel.node();
-        return node == null ? Words.UNKNOWN : cluster.shortName(node);
+        return node == null ? Formats.UNKNOWN : cluster.shortName(node);
     }
 }

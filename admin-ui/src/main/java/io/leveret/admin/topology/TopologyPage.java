@@ -2,11 +2,11 @@ package io.leveret.admin.topology;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.Topology;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -24,7 +24,7 @@ class TopologyPage {
     }
 
     @GetMapping("/topology")
-    String topology(@RequestParam Map<String, String> query, @ModelAttribute("frame") Frame frame, Model model) {
+    String topology(@RequestParam Map<String, String> query, @ModelAttribute("frame") PageFrame frame, Model model) {
         String vhost = vhost(query, frame);
         NoAccessException.unlessVisible(frame.user(), vhost);
         String name = query.getOrDefault("name", "");
@@ -38,9 +38,9 @@ class TopologyPage {
         }
         model.addAttribute("vhost", vhost);
         model.addAttribute("name", name);
-        model.addAttribute("around", chosen == null ? null : kind + " “" + Words.exchange(chosen) + "”");
+        model.addAttribute("around", chosen == null ? null : kind + " “" + Formats.exchange(chosen) + "”");
         queries.find(path, Topology.class).ifPresent(found -> {
-            model.addAttribute("picture", new Picture(vhost, found, chosen != null));
+            model.addAttribute("picture", new TopologyDiagram(vhost, found, chosen != null));
             model.addAttribute(
                     "list",
                     TableList.cutElsewhere(
@@ -57,7 +57,7 @@ class TopologyPage {
     }
 
     /** A choice that was just made in the bar counts first, then the address, then an earlier choice. */
-    private static String vhost(Map<String, String> query, Frame frame) {
+    private static String vhost(Map<String, String> query, PageFrame frame) {
         if (frame.vhost().isEmpty()) {
             return query.getOrDefault(
                     "in", frame.vhosts().isEmpty() ? "/" : frame.vhosts().get(0));

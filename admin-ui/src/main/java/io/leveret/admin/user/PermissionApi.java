@@ -3,11 +3,11 @@ package io.leveret.admin.user;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.model.control.PermissionDeclaration;
@@ -25,7 +25,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 
 /** /api/permissions and /api/topic-permissions. */
 @Api
-@Needs(Tag.ADMINISTRATOR)
+@RequiresTag(Tag.ADMINISTRATOR)
 class PermissionApi {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -53,12 +53,12 @@ class PermissionApi {
         JsonBody permission = JsonBody.of(body).require("configure", "write", "read");
         PermissionDeclaration declaration = new PermissionDeclaration(
                 permission.text("configure", ""), permission.text("write", ""), permission.text("read", ""));
-        return Answers.of(commands.apply(UserMutations.permit(vhost, user, declaration)));
+        return ApiResponses.of(commands.apply(UserMutations.permit(vhost, user, declaration)));
     }
 
     @DeleteMapping("/permissions/{vhost}/{user}")
     ResponseEntity<Object> delete(@PathVariable String vhost, @PathVariable String user) {
-        return Answers.of(commands.apply(UserMutations.revoke(vhost, user)));
+        return ApiResponses.of(commands.apply(UserMutations.revoke(vhost, user)));
     }
 
     @GetMapping("/topic-permissions")
@@ -80,11 +80,11 @@ class PermissionApi {
         JsonBody permission = JsonBody.of(body).require("exchange", "write", "read");
         TopicPermissionDeclaration declaration = new TopicPermissionDeclaration(
                 permission.text("exchange", ""), permission.text("write", ""), permission.text("read", ""));
-        return Answers.of(commands.apply(UserMutations.permitTopic(vhost, user, declaration)));
+        return ApiResponses.of(commands.apply(UserMutations.permitTopic(vhost, user, declaration)));
     }
 
     @DeleteMapping("/topic-permissions/{vhost}/{user}")
     ResponseEntity<Object> deleteTopicPermissions(@PathVariable String vhost, @PathVariable String user) {
-        return Answers.of(commands.apply(UserMutations.revokeTopics(vhost, user)));
+        return ApiResponses.of(commands.apply(UserMutations.revokeTopics(vhost, user)));
     }
 }

@@ -5,13 +5,13 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.LimitMutations;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiAccess;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.model.control.UserDeclaration;
@@ -50,22 +50,22 @@ class UserApi {
     }
 
     @GetMapping("/users")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object users(HttpServletRequest request) {
         return ListQuery.whole(request).apply(queries.list(ControlPath.of("users"), UserView.class));
     }
 
     @GetMapping("/users/without-permissions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object usersWithoutPermissions() {
         return queries.list(ControlPath.of("users", "without-permissions"), UserView.class);
     }
 
     @PostMapping("/users/bulk-delete")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> deleteAll(@RequestBody(required = false) byte @Nullable [] body) {
         List<String> users = JsonBody.of(body).require("users").words("users");
-        return Answers.of(commands.apply(Mutation.act(
+        return ApiResponses.of(commands.apply(Mutation.act(
                 "delete",
                 new Mutation.Subject("user", "", String.join(", ", users), null),
                 "POST",
@@ -74,13 +74,13 @@ class UserApi {
     }
 
     @GetMapping("/users/{name}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object user(@PathVariable String name, HttpServletRequest request) {
         return ListQuery.columns(request, ApiProblem.found(queries.find(UserMutations.path(name), UserView.class)));
     }
 
     @PutMapping("/users/{name}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> save(@PathVariable String name, @RequestBody(required = false) byte @Nullable [] body) {
         JsonBody user = JsonBody.of(body);
         if (!user.has("tags") && !user.has("administrator")) {
@@ -102,29 +102,29 @@ class UserApi {
                 user.has("password_hash") ? hash : null,
                 user.has("hashing_algorithm") ? user.text("hashing_algorithm", "") : null,
                 user.words("tags"));
-        return Answers.of(commands.apply(UserMutations.save(name, declaration)));
+        return ApiResponses.of(commands.apply(UserMutations.save(name, declaration)));
     }
 
     @DeleteMapping("/users/{name}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> delete(@PathVariable String name) {
-        return Answers.of(commands.apply(UserMutations.delete(name)));
+        return ApiResponses.of(commands.apply(UserMutations.delete(name)));
     }
 
     @GetMapping("/users/{name}/permissions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object permissions(@PathVariable String name) {
         return queries.list(UserMutations.path(name).plus("permissions"), PermissionView.class);
     }
 
     @GetMapping("/users/{name}/topic-permissions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object topicPermissions(@PathVariable String name) {
         return queries.list(UserMutations.path(name).plus("topic-permissions"), TopicPermissionView.class);
     }
 
     @GetMapping("/user-limits")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object limits() {
         return queries.list(ControlPath.of("user-limits"), UserLimitsView.class);
     }
@@ -138,18 +138,18 @@ class UserApi {
     }
 
     @PutMapping("/user-limits/{name}/{limit}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> setLimit(
             @PathVariable String name,
             @PathVariable String limit,
             @RequestBody(required = false) byte @Nullable [] body) {
         Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return Answers.of(commands.apply(LimitMutations.setOfUser(name, limit, value)));
+        return ApiResponses.of(commands.apply(LimitMutations.setOfUser(name, limit, value)));
     }
 
     @DeleteMapping("/user-limits/{name}/{limit}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> clearLimit(@PathVariable String name, @PathVariable String limit) {
-        return Answers.of(commands.apply(LimitMutations.clearOfUser(name, limit)));
+        return ApiResponses.of(commands.apply(LimitMutations.clearOfUser(name, limit)));
     }
 }

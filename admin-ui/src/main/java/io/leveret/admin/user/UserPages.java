@@ -4,11 +4,11 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.page.Question;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.control.UserDeclaration;
@@ -51,8 +51,8 @@ class UserPages {
     }
 
     @GetMapping("/users")
-    @Needs(Tag.ADMINISTRATOR)
-    String list(@RequestParam Map<String, String> query, @ModelAttribute("frame") Frame frame, Model model) {
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String list(@RequestParam Map<String, String> query, @ModelAttribute("frame") PageFrame frame, Model model) {
         List<PermissionView> permissions = queries.list(ControlPath.of("permissions"), PermissionView.class);
         List<TopicPermissionView> topics = queries.list(ControlPath.of("topic-permissions"), TopicPermissionView.class);
         List<UserRow> rows = queries.list(ControlPath.of("users"), UserView.class).stream()
@@ -73,11 +73,11 @@ class UserPages {
     }
 
     @PostMapping("/users")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String change(
             @RequestParam Map<String, String> fields,
             @RequestParam(name = "tag", defaultValue = "") List<String> tags,
-            @ModelAttribute("frame") Frame frame,
+            @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         String name = fields.getOrDefault("name", "");
         try {
@@ -157,7 +157,7 @@ class UserPages {
     }
 
     private void delete(String name, Map<String, String> fields, RedirectAttributes flash) {
-        Question.of(
+        Confirmation.of(
                         "Delete user " + name + "?",
                         "The user’s password and permissions are deleted, and cannot be restored.",
                         "Delete user",
@@ -169,7 +169,7 @@ class UserPages {
 
     private void revoke(String name, Map<String, String> fields, RedirectAttributes flash) {
         String in = fields.getOrDefault("in", "");
-        Question.of(
+        Confirmation.of(
                         "Clear the permission of " + name + " in " + in + "?",
                         "The user’s clients can no longer use this virtual host.",
                         "Clear permission",
@@ -181,7 +181,7 @@ class UserPages {
 
     private void revokeTopics(String name, Map<String, String> fields, RedirectAttributes flash) {
         String in = fields.getOrDefault("in", "");
-        Question.of(
+        Confirmation.of(
                         "Clear all topic permissions of " + name + " in " + in + "?",
                         "The user may then use every routing key, at all topic exchanges there.",
                         "Clear topic permissions",

@@ -5,11 +5,11 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.VhostDeclaration;
@@ -28,7 +28,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** Admin &gt; Tracing: switches the firehose of a vhost, and collects its copies in a queue whose tail shows them. */
 @Page
-@Needs(Tag.ADMINISTRATOR)
+@RequiresTag(Tag.ADMINISTRATOR)
 class TracingPages {
     private static final String EXCHANGE = "amq.rabbitmq.trace";
     private static final String QUEUE = "leveret.trace";
@@ -63,7 +63,7 @@ class TracingPages {
     }
 
     @GetMapping("/tracing")
-    String page(@ModelAttribute("frame") Frame frame, Model model) {
+    String page(@ModelAttribute("frame") PageFrame frame, Model model) {
         Map<String, List<BindingView>> traced = new TreeMap<>();
         for (VhostView each : queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class)) {
             if (each.isTracing() && frame.shows(each.name())) {

@@ -4,16 +4,16 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.LimitMutations;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.api.Answers;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
-import io.leveret.admin.web.api.Visible;
+import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.control.Value;
 import io.leveret.model.control.VhostDeclaration;
 import io.leveret.model.view.PermissionView;
@@ -45,7 +45,7 @@ class VhostApi {
     @GetMapping("/vhosts")
     Object vhosts(HttpServletRequest request, SignedInUser user) {
         List<VhostView> vhosts = queries.list(ControlPath.of("vhosts"), VhostView.class);
-        return ListQuery.of(request).apply(Visible.in(vhosts, VhostView::name, user::mayList));
+        return ListQuery.of(request).apply(VhostFilter.in(vhosts, VhostView::name, user::mayList));
     }
 
     @GetMapping("/vhosts/{vhost}")
@@ -55,7 +55,7 @@ class VhostApi {
     }
 
     @PutMapping("/vhosts/{vhost}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> save(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
         JsonBody fields = JsonBody.of(body);
         VhostDeclaration declaration = new VhostDeclaration(
@@ -63,18 +63,18 @@ class VhostApi {
                 fields.has("tags") ? fields.words("tags") : null,
                 fields.has("tracing") ? Boolean.valueOf(fields.bool("tracing", false)) : null,
                 fields.has("default_queue_type") ? fields.text("default_queue_type", "") : null);
-        return Answers.of(commands.apply(VhostMutations.save(vhost, declaration)));
+        return ApiResponses.of(commands.apply(VhostMutations.save(vhost, declaration)));
     }
 
     @DeleteMapping("/vhosts/{vhost}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> delete(@PathVariable String vhost) {
-        return Answers.of(commands.apply(VhostMutations.delete(vhost)));
+        return ApiResponses.of(commands.apply(VhostMutations.delete(vhost)));
     }
 
     /** Does nothing on a running node, because every vhost runs there. */
     @PostMapping("/vhosts/{vhost}/start/{node}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@PathVariable String vhost, @PathVariable String node) {
         VhostView view =
                 ApiProblem.found(queries.find(VhostMutations.path(vhost).withoutStatistics(), VhostView.class));
@@ -85,13 +85,13 @@ class VhostApi {
     }
 
     @GetMapping("/vhosts/{vhost}/permissions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object permissions(@PathVariable String vhost) {
         return queries.list(VhostMutations.path(vhost).plus("permissions"), PermissionView.class);
     }
 
     @GetMapping("/vhosts/{vhost}/topic-permissions")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     Object topicPermissions(@PathVariable String vhost) {
         return queries.list(VhostMutations.path(vhost).plus("topic-permissions"), TopicPermissionView.class);
     }
@@ -99,7 +99,7 @@ class VhostApi {
     @GetMapping("/vhost-limits")
     Object limits(SignedInUser user) {
         List<VhostLimitsView> limits = queries.list(ControlPath.of("vhost-limits"), VhostLimitsView.class);
-        return Visible.in(limits, VhostLimitsView::vhost, user::maySee);
+        return VhostFilter.in(limits, VhostLimitsView::vhost, user::maySee);
     }
 
     @GetMapping("/vhost-limits/{vhost}")
@@ -108,18 +108,18 @@ class VhostApi {
     }
 
     @PutMapping("/vhost-limits/{vhost}/{limit}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> setLimit(
             @PathVariable String vhost,
             @PathVariable String limit,
             @RequestBody(required = false) byte @Nullable [] body) {
         Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return Answers.of(commands.apply(LimitMutations.setOfVhost(vhost, limit, value)));
+        return ApiResponses.of(commands.apply(LimitMutations.setOfVhost(vhost, limit, value)));
     }
 
     @DeleteMapping("/vhost-limits/{vhost}/{limit}")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> clearLimit(@PathVariable String vhost, @PathVariable String limit) {
-        return Answers.of(commands.apply(LimitMutations.clearOfVhost(vhost, limit)));
+        return ApiResponses.of(commands.apply(LimitMutations.clearOfVhost(vhost, limit)));
     }
 }

@@ -4,11 +4,11 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.Needs;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.page.Frame;
 import io.leveret.admin.web.page.Page;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.VhostDeclaration;
 import io.leveret.model.view.VhostView;
 import java.util.List;
@@ -38,23 +38,23 @@ class VhostPages {
         }
 
         public String ready() {
-            return Words.number(vhost.ready());
+            return Formats.number(vhost.ready());
         }
 
         public String unacked() {
-            return Words.number(vhost.unacked());
+            return Formats.number(vhost.unacked());
         }
 
         public String nodes() {
             long running = vhost.clusterState().values().stream()
                     .filter("running"::equals)
                     .count();
-            return "runs on " + Words.count(running, "node");
+            return "runs on " + Formats.count(running, "node");
         }
     }
 
     @GetMapping("/vhosts")
-    String list(@ModelAttribute("frame") Frame frame, Model model) {
+    String list(@ModelAttribute("frame") PageFrame frame, Model model) {
         List<VhostRow> rows = queries.list(ControlPath.of("vhosts").recent(), VhostView.class).stream()
                 .filter(vhost -> frame.user().mayList(vhost.name()))
                 .map(VhostRow::new)
@@ -64,9 +64,11 @@ class VhostPages {
     }
 
     @PostMapping("/vhosts")
-    @Needs(Tag.ADMINISTRATOR)
+    @RequiresTag(Tag.ADMINISTRATOR)
     String change(
-            @RequestParam Map<String, String> fields, @ModelAttribute("frame") Frame frame, RedirectAttributes flash) {
+            @RequestParam Map<String, String> fields,
+            @ModelAttribute("frame") PageFrame frame,
+            RedirectAttributes flash) {
         String name = fields.getOrDefault("name", "");
         try {
             if ("delete".equals(fields.get("do"))) {

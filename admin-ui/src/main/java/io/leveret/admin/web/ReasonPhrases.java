@@ -8,31 +8,56 @@ import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11OutputBuffer;
 import org.apache.coyote.http11.Http11Processor;
 import org.apache.coyote.http11.OutputFilter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpStatus;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Tomcat's HTTP/1.1, with words after the status: {@code 204 No Content}. Scripts and Go clients of RabbitMQ compare them.
- * Tomcat has no setting for this, so a private field is replaced. Tomcat makes this class by its name.
+ * Tomcat's HTTP/1.1 with a reason phrase in the status line: {@code 204 No Content}. Scripts and Go clients of RabbitMQ
+ * compare it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat lacks that field, the admin
+ * logs a warning and answers without the phrases, and {@code ReasonPhrasesTest} fails.
  */
 public final class ReasonPhrases extends Http11NioProtocol {
     private static final String LINE_END = "\r\n";
 
+    private static final Logger LOG = LoggerFactory.getLogger(ReasonPhrases.class);
+
+    private final @Nullable Field output;
+
+    /** Tomcat calls this by reflection. */
+    public ReasonPhrases() {
+        this("outputBuffer");
+    }
+
+    ReasonPhrases(String field) {
+        output = find(field);
+    }
+
+    private static @Nullable Field find(String name) {
+        Field field = ReflectionUtils.findField(Http11Processor.class, name, Http11OutputBuffer.class);
+        if (field == null || !field.trySetAccessible()) {
+            LOG.warn(
+                    "Status lines have no reason phrase, because this Tomcat has no accessible field Http11Processor.{}",
+                    name);
+            return null;
+        }
+        return field;
+    }
+
     @Override
     protected Processor createProcessor() {
         Processor processor = super.createProcessor();
-        Response response = processor.getRequest().getResponse();
-        Http11OutputBuffer worded = new WordedOutput(response, getMaxHttpResponseHeaderSize());
-        try {
-            Field output = Http11Processor.class.getDeclaredField("outputBuffer");
-            output.setAccessible(true);
-            for (OutputFilter each : ((Http11OutputBuffer) output.get(processor)).getFilters()) {
+        if (output != null && ReflectionUtils.getField(output, processor) instanceof Http11OutputBuffer plain) {
+            Response response = processor.getRequest().getResponse();
+            Http11OutputBuffer worded = new WordedOutput(response, getMaxHttpResponseHeaderSize());
+            for (OutputFilter each : plain.getFilters()) {
                 worded.addFilter(each);
             }
-            output.set(processor, worded);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Tomcat writes its status line in another way", e);
+            ReflectionUtils.setField(output, processor, worded);
+            response.setOutputBuffer(worded);
         }
-        response.setOutputBuffer(worded);
         return processor;
     }
 

@@ -34,7 +34,7 @@ class RecordedCommandsTest {
     private BrokerCommands commands;
 
     @Autowired
-    private Changes changes;
+    private ChangeRepository changes;
 
     @DynamicPropertySource
     static void settings(DynamicPropertyRegistry registry) {

@@ -19,7 +19,7 @@ class StatisticsTest extends AdminTest {
     private Statistics statistics;
 
     @Autowired
-    private StatisticsSamples samples;
+    private StatisticsRepository samples;
 
     @Autowired
     private ScheduledTaskHolder scheduled;

@@ -37,9 +37,9 @@ public final class Restore {
         long id = earlier.path("id").asLong(new SecureRandom().nextLong(1L << 53));
         // Release 0.3.0 noted how many queues it had finished, and no id.
         int finished = earlier.path("queues").asInt(0);
-        List<QueueFiller> queues = manifest.queues().stream()
+        List<QueueRestore> queues = manifest.queues().stream()
                 .skip(finished)
-                .map(each -> new QueueFiller(call, each, id))
+                .map(each -> new QueueRestore(call, each, id))
                 .toList();
         if (!earlier.has("id")) {
             queues.forEach(Restore::requireEmpty);
@@ -47,11 +47,11 @@ public final class Restore {
         JsonNode definitions = folder.read(BackupFolder.DEFINITIONS);
         ControlClient.accepted(call.client().ask("POST", "/definitions", withoutBridges(definitions)));
         note(id, finished, false);
-        for (QueueFiller queue : queues) {
+        for (QueueRestore queue : queues) {
             queue.fill(folder);
             call.say(queue.report());
         }
-        queues.forEach(QueueFiller::check);
+        queues.forEach(QueueRestore::check);
         requireComplete(queues);
         ControlClient.accepted(call.client().ask("POST", "/definitions", definitions));
         note(id, finished, true);
@@ -74,7 +74,7 @@ public final class Restore {
         return progress;
     }
 
-    private static void requireEmpty(QueueFiller queue) {
+    private static void requireEmpty(QueueRestore queue) {
         String obstacle = queue.obstacle();
         if (!obstacle.isEmpty()) {
             throw CtlFailure.error(
@@ -82,8 +82,8 @@ public final class Restore {
         }
     }
 
-    private void requireComplete(List<QueueFiller> queues) {
-        List<QueueFiller> failed =
+    private void requireComplete(List<QueueRestore> queues) {
+        List<QueueRestore> failed =
                 queues.stream().filter(each -> !each.isComplete()).toList();
         if (failed.isEmpty()) {
             return;
@@ -95,15 +95,15 @@ public final class Restore {
                 CtlFailure.UNAVAILABLE,
                 "The restore is incomplete in " + failed.size() + " of "
                         + manifest.queues().size() + " queues:\n"
-                        + failed.stream().map(QueueFiller::report).collect(Collectors.joining("\n"))
+                        + failed.stream().map(QueueRestore::report).collect(Collectors.joining("\n"))
                         + "\nShovels and federation are not imported yet. Remove the cause and run 'restore' again:"
                         + " it adds only the missing messages.");
     }
 
-    private JsonNode report(String result, List<QueueFiller> queues) {
+    private JsonNode report(String result, List<QueueRestore> queues) {
         ObjectNode report = manifest.counts(result);
         report.putArray("by_queue")
-                .addAll(queues.stream().map(QueueFiller::toJson).toList());
+                .addAll(queues.stream().map(QueueRestore::toJson).toList());
         return report;
     }
 

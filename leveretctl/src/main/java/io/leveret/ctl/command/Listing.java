@@ -55,6 +55,12 @@ public final class Listing {
         rows.add(columns.stream().map(values::get).toList());
     }
 
+    /** Adds a row for each object, whose fields are named like the columns. */
+    public Listing addAll(Iterable<JsonNode> objects) {
+        objects.forEach(object -> rows.add(columns.stream().map(object::path).toList()));
+        return this;
+    }
+
     public void printStream() {
         print(false);
     }

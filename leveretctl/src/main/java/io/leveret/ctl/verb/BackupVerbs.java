@@ -3,7 +3,7 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.backup.BackupFolder;
 import io.leveret.ctl.backup.BackupFolder.Manifest;
 import io.leveret.ctl.backup.BackupFolder.SavedQueue;
-import io.leveret.ctl.backup.QueuePages;
+import io.leveret.ctl.backup.MessagePages;
 import io.leveret.ctl.backup.Restore;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
@@ -91,7 +91,7 @@ final class BackupVerbs {
                 .toList()) {
             String vhost = queue.path("vhost").asString("");
             String name = queue.path("name").asString("");
-            QueuePages pages = new QueuePages(call, vhost, name, BACKUP_AGAIN);
+            MessagePages pages = new MessagePages(call, vhost, name, BACKUP_AGAIN);
             if (!call.has("no-messages") && vhosts.test(vhost) && names.test(name) && pages.hasNext()) {
                 String file = "queue-" + (saved.size() + 1) + ".jsonl";
                 folder.write(file, pages);

@@ -9,7 +9,6 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** The commands for feature flags. */
@@ -34,8 +33,7 @@ final class FeatureVerbs {
         Listing listing = new Listing(call, Listing.columns(call, List.of("name", "state"), COLUMNS));
         JsonNode flags = call.client().get("/feature-flags");
         call.say("Listing feature flags ...");
-        flags.forEach(flag -> listing.add(COLUMNS.stream().collect(Collectors.toMap(each -> each, flag::path))));
-        listing.printStream();
+        listing.addAll(flags).printStream();
     }
 
     private static void enable(Call call) {

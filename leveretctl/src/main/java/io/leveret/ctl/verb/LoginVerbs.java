@@ -7,9 +7,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for the counts of authentication attempts. */
@@ -66,13 +64,7 @@ final class LoginVerbs {
             call.say("Node " + call.node() + " reported no authentication attempt stats");
             return;
         }
-        Listing listing = new Listing(call, isBySource ? COUNTS_BY_SOURCE : COUNTS);
-        rows.forEach(row -> {
-            Map<String, JsonNode> shown = new HashMap<>();
-            row.properties().forEach(each -> shown.put(each.getKey(), each.getValue()));
-            listing.add(shown);
-        });
-        listing.printList();
+        new Listing(call, isBySource ? COUNTS_BY_SOURCE : COUNTS).addAll(rows).printList();
     }
 
     private static void resetAttempts(Call call) {

@@ -13,7 +13,6 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for nodes and for the whole cluster. */
@@ -96,12 +95,7 @@ final class NodeVerbs {
     private static void awaitStartup(Call call) {
         boolean isUp = Await.until(Await.seconds(call, AWAIT_SECONDS), () -> {
             try {
-                return call.client()
-                        .ask("GET", "/node/process", null)
-                        .body()
-                        .path("state")
-                        .asString("")
-                        .equals("running");
+                return call.client().state().equals("running");
             } catch (NodeUnreachable e) {
                 return false;
             }
@@ -147,9 +141,7 @@ final class NodeVerbs {
         JsonNode lines = call.client().get("/node/process/force_boot");
         call.say("Listing what became of the queues of " + call.node() + " after force_boot ...");
         List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
-        Listing listing = new Listing(call, columns);
-        lines.forEach(line -> listing.add(columns.stream().collect(Collectors.toMap(each -> each, line::path))));
-        listing.printStream();
+        new Listing(call, columns).addAll(lines).printStream();
     }
 
     private static void setClusterName(Call call) {

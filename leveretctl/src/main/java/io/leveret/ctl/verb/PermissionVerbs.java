@@ -10,12 +10,9 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for permissions and topic permissions. */
@@ -173,7 +170,7 @@ final class PermissionVerbs {
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
-        rows(call, ControlClient.accepted(answer).body(), columns).printList();
+        new Listing(call, columns).addAll(ControlClient.accepted(answer).body()).printList();
     }
 
     private static Listing listOfUser(Call call, String kind, String words, List<String> columns) {
@@ -182,16 +179,6 @@ final class PermissionVerbs {
         if (answer.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + call.argument(0) + "\"}");
         }
-        return rows(call, ControlClient.accepted(answer).body(), columns);
-    }
-
-    private static Listing rows(Call call, JsonNode views, List<String> columns) {
-        Listing listing = new Listing(call, columns);
-        views.forEach(view -> {
-            Map<String, JsonNode> row = new HashMap<>();
-            columns.forEach(column -> row.put(column, view.path(column)));
-            listing.add(row);
-        });
-        return listing;
+        return new Listing(call, columns).addAll(ControlClient.accepted(answer).body());
     }
 }

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Commands that stop the process of a node, or wait for it. They work on the machine or in the container of the node,
@@ -168,8 +167,7 @@ final class ProcessVerbs {
 
     private static boolean isRunning(Call call) {
         try {
-            JsonNode state = call.client().ask("GET", "/node/process", null).body();
-            return state.path("state").asString("").equals("running");
+            return call.client().state().equals("running");
         } catch (NodeUnreachable e) {
             return false;
         }

@@ -1,6 +1,6 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.backup.QueuePages;
+import io.leveret.ctl.backup.MessagePages;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Commands that RabbitMQ has for quorum queues. Here they work for every queue. */
@@ -48,12 +47,9 @@ final class QuorumVerbs {
 
     private static void status(Call call) {
         call.say("Status of quorum queue " + call.argument(0) + " on node " + call.node() + " ...");
-        List<String> columns = List.of("node", "role", "state");
-        Listing listing = new Listing(call, columns);
-        for (JsonNode replica : queue(call).path("replication").path("replicas")) {
-            listing.add(columns.stream().collect(Collectors.toMap(each -> each, replica::path)));
-        }
-        listing.printList();
+        new Listing(call, List.of("node", "role", "state"))
+                .addAll(queue(call).path("replication").path("replicas"))
+                .printList();
     }
 
     private static void peek(Call call) {
@@ -63,7 +59,7 @@ final class QuorumVerbs {
         call.say("Peeking at queue " + call.argument(0) + " at position " + call.argument(1) + " on node " + call.node()
                 + " ...");
         queue(call); // fails if there is none
-        QueuePages pages = new QueuePages(call, call.vhost(), call.argument(0), "Nothing was changed.");
+        MessagePages pages = new MessagePages(call, call.vhost(), call.argument(0), "Nothing was changed.");
         int index = Integer.parseInt(call.argument(1)) - 1;
         while (pages.hasNext()) {
             JsonNode page = pages.next();

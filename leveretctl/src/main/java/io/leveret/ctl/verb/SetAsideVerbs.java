@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -91,9 +90,7 @@ final class SetAsideVerbs {
         JsonNode entries = call.client().get(LIST);
         call.say("Listing the messages that " + call.node() + " has set aside ...");
         List<String> columns = List.of("id", "vhost", "name", "messages", "message_bytes", "since", "reason");
-        Listing listing = new Listing(call, columns);
-        entries.forEach(entry -> listing.add(columns.stream().collect(Collectors.toMap(each -> each, entry::path))));
-        listing.printStream();
+        new Listing(call, columns).addAll(entries).printStream();
     }
 
     /** All ids are checked before anything changes. */

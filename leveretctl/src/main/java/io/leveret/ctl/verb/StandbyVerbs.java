@@ -92,13 +92,7 @@ final class StandbyVerbs {
 
     private static void status(Call call) {
         call.say("Standby status on node " + call.node() + " ...");
-        Listing listing = new Listing(call, COLUMNS);
-        for (JsonNode link : links(call)) {
-            Map<String, JsonNode> row = new LinkedHashMap<>();
-            COLUMNS.forEach(column -> row.put(column, link.path(column)));
-            listing.add(row);
-        }
-        listing.printList();
+        new Listing(call, COLUMNS).addAll(links(call)).printList();
     }
 
     private static void promote(Call call) {

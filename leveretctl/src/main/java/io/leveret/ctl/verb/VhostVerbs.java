@@ -10,7 +10,6 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,13 +127,7 @@ final class VhostVerbs {
         List<String> columns = Listing.columns(call, List.of("name"), COLUMNS);
         JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
         call.say("Listing vhosts ...");
-        Listing listing = new Listing(call, columns);
-        vhosts.forEach(vhost -> {
-            Map<String, JsonNode> row = new HashMap<>();
-            COLUMNS.forEach(column -> row.put(column, vhost.path(column)));
-            listing.add(row);
-        });
-        listing.printStream();
+        new Listing(call, columns).addAll(vhosts).printStream();
     }
 
     private static void checkExists(Call call) {

@@ -1,9 +1,9 @@
 package io.leveret.model.settings;
 
-import io.leveret.model.settings.Term.Atom;
-import io.leveret.model.settings.Term.Digits;
-import io.leveret.model.settings.Term.Sequence;
-import io.leveret.model.settings.Term.Tuple;
+import io.leveret.model.settings.ErlangTerm.Atom;
+import io.leveret.model.settings.ErlangTerm.Digits;
+import io.leveret.model.settings.ErlangTerm.Sequence;
+import io.leveret.model.settings.ErlangTerm.Tuple;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -55,13 +55,13 @@ final class ClassicFormat {
     }
 
     /** @param file its name, for the places */
-    static void read(String file, Term term, SettingMap into, List<String> faults) {
+    static void read(String file, ErlangTerm term, SettingMap into, List<String> faults) {
         ClassicFormat format = new ClassicFormat(file, into);
         if (!(term instanceof Sequence applications)) {
             faults.add(file + ":1 this should be a list of applications with their settings");
             return;
         }
-        for (Term each : applications.elements()) {
+        for (ErlangTerm each : applications.elements()) {
             if (each instanceof Tuple pair
                     && pair.elements().size() == 2
                     && pair.elements().get(0) instanceof Atom name
@@ -76,7 +76,7 @@ final class ClassicFormat {
 
     private void application(String name, Sequence settings, List<String> faults) {
         String prefix = PREFIXES.getOrDefault(name, name.replaceFirst("^rabbitmq_", "") + ".");
-        for (Term each : settings.elements()) {
+        for (ErlangTerm each : settings.elements()) {
             if (each instanceof Tuple pair && isPair(pair)) {
                 String key = prefix + pair.elements().get(0).word();
                 String renamed = RENAMED.getOrDefault(key, key);
@@ -97,7 +97,7 @@ final class ClassicFormat {
         return tuple.elements().size() == 2 && tuple.elements().get(0) instanceof Atom;
     }
 
-    private void add(String place, String key, Term value) {
+    private void add(String place, String key, ErlangTerm value) {
         if (value.isSimple()) {
             put(place, key, value.word());
         } else if (key.equals("shovel.shovels")) {
@@ -110,24 +110,24 @@ final class ClassicFormat {
     }
 
     private void addTuple(String place, String key, Tuple tuple) {
-        List<Term> elements = tuple.elements();
+        List<ErlangTerm> elements = tuple.elements();
         if (isPair(tuple)) {
             add(place, key + "." + elements.get(0).word(), elements.get(1));
         } else if (!elements.isEmpty() && elements.get(0) instanceof Sequence first) {
             addList(place, key, first.elements()); // {[nodes], disc}: the type of the nodes says nothing here
         } else {
             boolean isAddress = elements.stream().allMatch(Digits.class::isInstance);
-            put(place, key, elements.stream().map(Term::word).collect(Collectors.joining(isAddress ? "." : ":")));
+            put(place, key, elements.stream().map(ErlangTerm::word).collect(Collectors.joining(isAddress ? "." : ":")));
         }
     }
 
-    private void addList(String place, String key, List<Term> elements) {
+    private void addList(String place, String key, List<ErlangTerm> elements) {
         if (elements.isEmpty()) {
             put(place, key, "none");
         }
         boolean hasKeys = elements.stream().anyMatch(each -> each instanceof Tuple tuple && isPair(tuple));
         int number = 0;
-        for (Term each : elements) {
+        for (ErlangTerm each : elements) {
             number++;
             if (hasKeys) {
                 add(place, each.isSimple() ? key + "." + each.word() : key, each.isSimple() ? new Atom("true") : each);

@@ -1,9 +1,9 @@
 package io.leveret.model.settings;
 
-import io.leveret.model.settings.Term.Atom;
-import io.leveret.model.settings.Term.Digits;
-import io.leveret.model.settings.Term.Sequence;
-import io.leveret.model.settings.Term.Tuple;
+import io.leveret.model.settings.ErlangTerm.Atom;
+import io.leveret.model.settings.ErlangTerm.Digits;
+import io.leveret.model.settings.ErlangTerm.Sequence;
+import io.leveret.model.settings.ErlangTerm.Tuple;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ final class ClassicShovels {
     private ClassicShovels() {}
 
     /** @throws IllegalArgumentException when a term has the wrong shape */
-    static String json(Term shovels) {
+    static String json(ErlangTerm shovels) {
         Map<String, String> all = new LinkedHashMap<>();
         properties(shovels).forEach((name, shovel) -> {
             Map<String, String> keys = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ final class ClassicShovels {
         return object(all);
     }
 
-    private static void add(String prefix, Term settings, Map<String, String> keys) {
+    private static void add(String prefix, ErlangTerm settings, Map<String, String> keys) {
         properties(settings).forEach((key, value) -> {
             String end = ENDS.get(key);
             if (end != null) {
@@ -63,14 +63,14 @@ final class ClassicShovels {
     }
 
     /** A method with its fields, or its name alone. */
-    private static String declaration(Term term) {
-        Map.Entry<String, Term> method = property(term);
+    private static String declaration(ErlangTerm term) {
+        Map.Entry<String, ErlangTerm> method = property(term);
         Map<String, String> fields = term.isSimple() ? new LinkedHashMap<>() : values(method.getValue());
         fields.put("method", quoted(method.getKey()));
         return object(fields);
     }
 
-    private static String value(Term term) {
+    private static String value(ErlangTerm term) {
         if (!term.isSimple()) {
             return object(values(term));
         }
@@ -82,14 +82,14 @@ final class ClassicShovels {
                 : quoted(term.word());
     }
 
-    private static Map<String, String> values(Term list) {
+    private static Map<String, String> values(ErlangTerm list) {
         Map<String, String> values = new LinkedHashMap<>();
         properties(list).forEach((key, value) -> values.put(key, value(value)));
         return values;
     }
 
-    private static Map<String, Term> properties(Term list) {
-        Map<String, Term> properties = new LinkedHashMap<>();
+    private static Map<String, ErlangTerm> properties(ErlangTerm list) {
+        Map<String, ErlangTerm> properties = new LinkedHashMap<>();
         elements(list).stream()
                 .map(ClassicShovels::property)
                 .forEach(each -> properties.put(each.getKey(), each.getValue()));
@@ -97,18 +97,18 @@ final class ClassicShovels {
     }
 
     /** A key alone means true. An argument has its type between key and value. */
-    private static Map.Entry<String, Term> property(Term term) {
+    private static Map.Entry<String, ErlangTerm> property(ErlangTerm term) {
         if (term instanceof Atom) {
             return Map.entry(term.word(), new Atom("true"));
         }
         if (term instanceof Tuple tuple && tuple.elements().size() > 1) {
-            List<Term> parts = tuple.elements();
+            List<ErlangTerm> parts = tuple.elements();
             return Map.entry(parts.get(0).word(), parts.get(parts.size() - 1));
         }
         throw new IllegalArgumentException("shovels and their settings should be {key, value}");
     }
 
-    private static List<Term> elements(Term list) {
+    private static List<ErlangTerm> elements(ErlangTerm list) {
         if (list instanceof Sequence sequence) {
             return sequence.elements();
         }
@@ -116,7 +116,7 @@ final class ClassicShovels {
                 "shovels, their settings and their declarations should be lists in brackets");
     }
 
-    private static String list(Term list, Function<Term, String> element) {
+    private static String list(ErlangTerm list, Function<ErlangTerm, String> element) {
         return elements(list).stream().map(element).collect(Collectors.joining(",", "[", "]"));
     }
 

@@ -25,12 +25,12 @@ final class Discovery {
 
     private final String host;
     private final boolean isLongName;
-    private final Remarks remarks;
+    private final SettingsReport remarks;
     private final Map<String, Setting> settings = new HashMap<>();
     private final List<String> nodes = new ArrayList<>();
 
     /** @param host name of this machine, with or without its domain */
-    Discovery(String host, boolean isLongName, Remarks remarks) {
+    Discovery(String host, boolean isLongName, SettingsReport remarks) {
         this.host = isLongName ? host : host.replaceFirst("\\..*", "");
         this.isLongName = isLongName;
         this.remarks = remarks;

@@ -32,9 +32,9 @@ final class EnvFile {
     private final Map<String, String> assigned = new HashMap<>();
     private final Set<String> known = Catalogue.ofVariables().all().keySet();
     private final String host;
-    private final Remarks remarks;
+    private final SettingsReport remarks;
 
-    private EnvFile(Map<String, String> environment, String host, Remarks remarks) {
+    private EnvFile(Map<String, String> environment, String host, SettingsReport remarks) {
         this.shell = new HashMap<>(environment);
         this.host = host;
         this.remarks = remarks;
@@ -42,7 +42,7 @@ final class EnvFile {
     }
 
     /** The environment with the variables of the file. The environment wins. */
-    static Map<String, String> addTo(Map<String, String> environment, String host, Remarks remarks) {
+    static Map<String, String> addTo(Map<String, String> environment, String host, SettingsReport remarks) {
         String named = environment.getOrDefault("RABBITMQ_CONF_ENV_FILE", "");
         String folder = environment.getOrDefault(SettingFiles.FOLDER, "");
         Path file = named.isBlank() ? Path.of(folder, "rabbitmq-env.conf") : Path.of(named);

@@ -10,7 +10,7 @@ final class ErlangArguments {
     private ErlangArguments() {}
 
     /** @param given a variable with such arguments */
-    static void read(Setting given, SettingMap into, Map<String, String> variables, Remarks remarks) {
+    static void read(Setting given, SettingMap into, Map<String, String> variables, SettingsReport remarks) {
         for (String group : BEFORE_FLAG.split(given.value().strip(), -1)) {
             String[] words = group.split("\\s+", -1);
             if (words[0].equals("-setcookie") && words.length == 2) {
@@ -26,11 +26,11 @@ final class ErlangArguments {
         }
     }
 
-    private static void add(String application, Setting setting, SettingMap into, Remarks remarks) {
+    private static void add(String application, Setting setting, SettingMap into, SettingsReport remarks) {
         String term = "[{" + application + ",[{" + setting.key() + "," + setting.value() + "}]}].";
         try {
-            ClassicFormat.read(setting.place(), TermReader.read(term), into, remarks.faults());
-        } catch (TermReader.NotATermException e) {
+            ClassicFormat.read(setting.place(), ErlangTermReader.read(term), into, remarks.faults());
+        } catch (ErlangTermReader.NotATermException e) {
             remarks.fault(setting, "its value is not a term of Erlang without spaces. Write it into rabbitmq.conf");
         }
     }

@@ -40,7 +40,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * @throws InvalidSettingsException names each setting that is unknown, malformed or refused
      */
     public static RabbitMqSettings read(Map<String, String> environment, String host) {
-        Remarks remarks = new Remarks();
+        SettingsReport remarks = new SettingsReport();
         RabbitMqSettings settings = read(environment, host, remarks);
         if (!remarks.faults().isEmpty()) {
             throw new InvalidSettingsException(remarks.faults());
@@ -53,7 +53,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * that runs while somebody edits its files.
      */
     public static Map<String, String> readUsable(Map<String, String> environment, String host) {
-        return read(environment, host, new Remarks()).environment();
+        return read(environment, host, new SettingsReport()).environment();
     }
 
     /** The name of this machine, after which its node is named. It is {@code localhost} if that name has no address. */
@@ -65,7 +65,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         }
     }
 
-    private static RabbitMqSettings read(Map<String, String> environment, String host, Remarks remarks) {
+    private static RabbitMqSettings read(Map<String, String> environment, String host, SettingsReport remarks) {
         boolean isAbsent = environment.keySet().stream()
                 .noneMatch(each -> each.startsWith("RABBITMQ_")
                         || Set.of(SettingFiles.FOLDER, StateFolder.VARIABLE, JOIN, Discovery.DNS)
@@ -76,7 +76,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         return translate(EnvFile.addTo(environment, host, remarks), host, remarks);
     }
 
-    private static RabbitMqSettings translate(Map<String, String> environment, String host, Remarks remarks) {
+    private static RabbitMqSettings translate(Map<String, String> environment, String host, SettingsReport remarks) {
         SettingMap settings = new SettingMap();
         Map<String, String> variables = new HashMap<>();
         SettingFiles files = new SettingFiles(environment, settings, remarks);

@@ -21,9 +21,9 @@ final class SettingFiles {
 
     private final Map<String, String> environment;
     private final SettingMap settings;
-    private final Remarks remarks;
+    private final SettingsReport remarks;
 
-    SettingFiles(Map<String, String> environment, SettingMap settings, Remarks remarks) {
+    SettingFiles(Map<String, String> environment, SettingMap settings, SettingsReport remarks) {
         this.environment = environment;
         this.settings = settings;
         this.remarks = remarks;
@@ -111,8 +111,8 @@ final class SettingFiles {
             return;
         }
         try {
-            ClassicFormat.read(name, TermReader.read(text), settings, remarks.faults());
-        } catch (TermReader.NotATermException e) {
+            ClassicFormat.read(name, ErlangTermReader.read(text), settings, remarks.faults());
+        } catch (ErlangTermReader.NotATermException e) {
             remarks.faults().add(name + ":" + e.line() + " " + e.getMessage());
         }
     }

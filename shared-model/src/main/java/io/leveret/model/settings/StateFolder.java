@@ -22,7 +22,7 @@ final class StateFolder {
     private StateFolder() {}
 
     /** Adds the variables that all other settings have left open. */
-    static void complete(Map<String, String> variables, Remarks remarks) {
+    static void complete(Map<String, String> variables, SettingsReport remarks) {
         String folder = variables.get(VARIABLE);
         if (folder == null) {
             return;
@@ -54,7 +54,7 @@ final class StateFolder {
     }
 
     /** A volume of release 0.1.0 is itself the data folder, and its node keeps its name. */
-    private static void findData(String folder, Map<String, String> variables, Remarks remarks) {
+    private static void findData(String folder, Map<String, String> variables, SettingsReport remarks) {
         // RabbitMQ may have left its own data under the plain name.
         String usual = node(folder, variables) + "-leveret";
         variables.put(DATA, usual);

@@ -16,7 +16,7 @@ final class Translation {
 
     private final Catalogue catalogue = Catalogue.ofKeys();
     private final Map<String, String> variables;
-    private final Remarks remarks;
+    private final SettingsReport remarks;
     private final Map<String, List<String>> lists = new LinkedHashMap<>();
     private final Set<String> loopbackUsers = new TreeSet<>(Set.of("guest"));
     private final Set<String> tags = new TreeSet<>();
@@ -27,7 +27,7 @@ final class Translation {
     private boolean isAdminPlain;
     private @Nullable Setting adminTlsPort;
 
-    Translation(Map<String, String> variables, Remarks remarks, Discovery discovery) {
+    Translation(Map<String, String> variables, SettingsReport remarks, Discovery discovery) {
         this.variables = variables;
         this.remarks = remarks;
         this.discovery = discovery;

@@ -1,6 +1,6 @@
 package io.leveret.model.settings;
 
-import io.leveret.model.settings.TermReader.NotATermException;
+import io.leveret.model.settings.ErlangTermReader.NotATermException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +30,15 @@ final class Variables {
     private final Map<String, String> environment;
     private final SettingMap settings;
     private final Map<String, String> variables;
-    private final Remarks remarks;
+    private final SettingsReport remarks;
     private final Catalogue catalogue = Catalogue.ofVariables();
 
     /** @param variables receives the variables of Leveret that have no key in {@code rabbitmq.conf} */
-    Variables(Map<String, String> environment, SettingMap settings, Map<String, String> variables, Remarks remarks) {
+    Variables(
+            Map<String, String> environment,
+            SettingMap settings,
+            Map<String, String> variables,
+            SettingsReport remarks) {
         this.environment = environment;
         this.settings = settings;
         this.variables = variables;
@@ -143,7 +147,7 @@ final class Variables {
     void plugins(Path file) {
         String name = String.valueOf(file.getFileName());
         try {
-            if (TermReader.read(Files.readString(file)) instanceof Term.Sequence list) {
+            if (ErlangTermReader.read(Files.readString(file)) instanceof ErlangTerm.Sequence list) {
                 list.elements().forEach(each -> plugin(name, each.word()));
             }
         } catch (IOException e) {

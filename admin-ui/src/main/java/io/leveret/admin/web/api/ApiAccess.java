@@ -1,8 +1,8 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.model.control.AuthenticatedUser;
@@ -47,7 +47,7 @@ public class ApiAccess implements HandlerInterceptor {
                 || HttpMethod.OPTIONS.matches(request.getMethod())) {
             return true;
         }
-        OtherSites.refuseChange(request);
+        CrossSiteGuard.refuseChange(request);
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (authorization == null) {
             response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
@@ -88,7 +88,7 @@ public class ApiAccess implements HandlerInterceptor {
         if (!user.has(Tag.MANAGEMENT)) {
             throw denied("Not management user");
         }
-        Needs needs = needs(method);
+        RequiresTag needs = needs(method);
         if (needs == null || user.has(needs.value())) {
             return;
         }
@@ -106,16 +106,16 @@ public class ApiAccess implements HandlerInterceptor {
                 (Map<String, String>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
         String vhost = variables == null ? null : variables.get("vhost");
         if (vhost != null && !user.maySee(vhost)) {
-            Needs needs = needs(method);
+            RequiresTag needs = needs(method);
             boolean isPolicy = needs != null && needs.value() == Tag.POLICYMAKER;
             throw denied(
                     isPolicy ? "User not authorised to access object" : "User not authorised to access virtual host");
         }
     }
 
-    public static @Nullable Needs needs(HandlerMethod method) {
-        Needs own = method.getMethodAnnotation(Needs.class);
-        return own != null ? own : method.getBeanType().getAnnotation(Needs.class);
+    public static @Nullable RequiresTag needs(HandlerMethod method) {
+        RequiresTag own = method.getMethodAnnotation(RequiresTag.class);
+        return own != null ? own : method.getBeanType().getAnnotation(RequiresTag.class);
     }
 
     /** Status 401 with this reason. */

@@ -1,6 +1,6 @@
 package io.leveret.admin.web.chart;
 
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -116,11 +116,11 @@ public record Chart(
 
     private static String written(double value, String unit) {
         if (Double.isNaN(value)) {
-            return Words.UNKNOWN;
+            return Formats.UNKNOWN;
         } else if (unit.startsWith(BYTES)) {
-            return Words.bytes(value) + unit.substring(BYTES.length());
+            return Formats.bytes(value) + unit.substring(BYTES.length());
         }
-        return unit.isEmpty() ? Words.number(value) : Words.rate(value) + unit;
+        return unit.isEmpty() ? Formats.number(value) : Formats.rate(value) + unit;
     }
 
     private static Times times(List<Instant> instants) {

@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.web.page.Frame;
+import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.view.PastView;
 import io.leveret.model.view.PastView.Kind;
 import java.time.Duration;
@@ -97,7 +97,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
      *
      * @param vhost empty for an object that has none in its name
      */
-    public static ObjectCharts of(BrokerQueries queries, Frame frame, Kind kind, String vhost, String name) {
+    public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
         String span = frame.query().value("span").equals(HOUR) ? HOUR : MINUTES;
         Duration age = span.equals(HOUR) ? Duration.ofHours(1) : Duration.ofMinutes(10);
         Duration step = age.dividedBy(STEPS);

@@ -38,7 +38,7 @@ public record ArgumentEditor(List<Group> groups) {
     }
 
     /** The rows to show: those up to the last that is filled in, and an empty one. */
-    public List<DefinitionRow> rows(TypedForm form) {
+    public List<DefinitionRow> rows(SubmittedForm form) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= ROWS_MAX; i++) {
             rows.add(DefinitionRow.of(
@@ -65,12 +65,12 @@ public record ArgumentEditor(List<Group> groups) {
     }
 
     /** Whether the user pressed a button of the editor, and not the one that sends the form. */
-    public boolean isPressed(TypedForm form) {
+    public boolean isPressed(SubmittedForm form) {
         return form.fields().containsKey("add") || form.fields().containsKey("remove");
     }
 
     /** The form after that button. A key that has a row already keeps it. */
-    public TypedForm pressed(TypedForm form) {
+    public SubmittedForm pressed(SubmittedForm form) {
         List<DefinitionRow> before = rows(form);
         List<DefinitionRow> rows = new ArrayList<>();
         Map<String, String> fields = new LinkedHashMap<>(form.fields());
@@ -92,7 +92,7 @@ public record ArgumentEditor(List<Group> groups) {
             fields.put("type" + i, row.type().word());
             next = row.key().equals(added) ? "value" + i : next;
         }
-        return new TypedForm(form.name(), fields, next, "");
+        return new SubmittedForm(form.name(), fields, next, "");
     }
 
     /**
@@ -100,7 +100,7 @@ public record ArgumentEditor(List<Group> groups) {
      *
      * @throws FormFaultException if a row cannot be read
      */
-    public Map<String, Object> read(TypedForm form) {
+    public Map<String, Object> read(SubmittedForm form) {
         Map<String, Object> arguments = new LinkedHashMap<>();
         List<DefinitionRow> rows = rows(form);
         for (int i = 1; i <= rows.size(); i++) {

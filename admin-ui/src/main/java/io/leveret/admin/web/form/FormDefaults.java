@@ -9,9 +9,9 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 @ControllerAdvice(annotations = Page.class)
 class FormDefaults {
     /** Spring does not call this when a redirect has brought a form along. */
-    @ModelAttribute(TypedForm.ATTRIBUTE)
-    TypedForm typed() {
-        return TypedForm.NONE;
+    @ModelAttribute(SubmittedForm.ATTRIBUTE)
+    SubmittedForm typed() {
+        return SubmittedForm.NONE;
     }
 
     @ModelAttribute("messageProperties")

@@ -1,6 +1,6 @@
 package io.leveret.admin.web.form;
 
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.ShortString;
 import io.leveret.model.control.PublishRequest;
 import java.util.LinkedHashMap;
@@ -74,7 +74,7 @@ public final class FormMessage {
         if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
             throw new FormFaultException(
                     property.name(),
-                    property.label() + " is a whole number from 0 to " + Words.number(max) + ", not “" + text + "”.");
+                    property.label() + " is a whole number from 0 to " + Formats.number(max) + ", not “" + text + "”.");
         }
         return Long.parseLong(text);
     }

@@ -3,7 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.util.ArrayList;
@@ -65,13 +65,14 @@ public final class Alarms {
                 banners.add(
                         new Banner(
                                 "Memory alarm on " + name + ": publishers are blocked",
-                                Words.bytes(figures.memoryUsed()) + " used, limit " + Words.bytes(figures.memoryLimit())
+                                Formats.bytes(figures.memoryUsed()) + " used, limit "
+                                        + Formats.bytes(figures.memoryLimit())
                                         + ". Consumers are not affected. The alarm ends when the memory in use is below the limit."));
             }
             if (Boolean.TRUE.equals(figures.isDiskAlarm())) {
                 banners.add(new Banner(
                         "Disk alarm on " + name + ": publishers are blocked",
-                        Words.bytes(figures.diskFree()) + " free, limit " + Words.bytes(figures.diskFreeLimit())
+                        Formats.bytes(figures.diskFree()) + " free, limit " + Formats.bytes(figures.diskFreeLimit())
                                 + ". Consumers are not affected. The alarm ends when more than the limit is free."));
             }
         }

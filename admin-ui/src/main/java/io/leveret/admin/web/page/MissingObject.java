@@ -56,7 +56,7 @@ record MissingObject(Kind kind, String vhost, String name) {
     }
 
     /** Who sees a virtual host may see the history of its objects. The rest of the history is for administrators. */
-    String explanation(Deletions deletions) {
+    String explanation(DeletionLog deletions) {
         return kind.isInVhost()
                 ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.usualCause())
                 : kind.usualCause();

@@ -1,8 +1,8 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.BrokerQueries;
-import io.leveret.admin.security.Needs;
 import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.ApiAccess;
 import jakarta.servlet.DispatcherType;
@@ -54,7 +54,7 @@ public class PageAccess implements HandlerInterceptor {
         // A new context, because the one of the session is shared with its other requests.
         SecurityContextHolder.setContext(
                 new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(now, null, List.of())));
-        Needs needs = ApiAccess.needs(method);
+        RequiresTag needs = ApiAccess.needs(method);
         if (needs != null) {
             NoAccessException.unless(now, needs.value());
         }

@@ -3,7 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
-import io.leveret.admin.web.text.Refusals;
+import io.leveret.admin.web.text.RefusalTexts;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,17 +12,17 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.servlet.ModelAndView;
 
-/** Shows an error page when a page or a change fails, and the {@link Question} that holds up a change. */
+/** Shows an error page when a page or a change fails, and the {@link Confirmation} that holds up a change. */
 @ControllerAdvice(annotations = Page.class)
 class PageErrors {
-    private final Deletions deletions;
+    private final DeletionLog deletions;
 
-    PageErrors(Deletions deletions) {
+    PageErrors(DeletionLog deletions) {
         this.deletions = deletions;
     }
 
     @ExceptionHandler
-    ModelAndView ask(Question.UnansweredException open, HttpServletRequest request) {
+    ModelAndView ask(Confirmation.UnansweredException open, HttpServletRequest request) {
         Map<String, String> fields = new LinkedHashMap<>();
         request.getParameterMap().forEach((name, values) -> fields.put(name, values[0]));
         fields.remove("_csrf");
@@ -69,7 +69,7 @@ class PageErrors {
         return page(
                 refused.status(),
                 "The cluster refused the request",
-                Refusals.inWords(refused.error().reason()));
+                RefusalTexts.inWords(refused.error().reason()));
     }
 
     @ExceptionHandler

@@ -1,7 +1,7 @@
 package io.leveret.admin.web.page;
 
+import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.NameFilter;
-import io.leveret.admin.web.text.Words;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -106,8 +106,8 @@ public record TableList<T>(
         int from = (page - 1) * pageSize;
         String shown = rows.isEmpty() || pages() == 1 ? "" : ", " + (from + 1) + "–" + (from + rows.size()) + " shown";
         return matching == total
-                ? Words.count(total, one) + shown
-                : Words.number(matching) + " of " + Words.count(total, one) + shown;
+                ? Formats.count(total, one) + shown
+                : Formats.number(matching) + " of " + Formats.count(total, one) + shown;
     }
 
     public List<Integer> nearPages() {

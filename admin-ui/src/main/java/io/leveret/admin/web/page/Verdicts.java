@@ -3,7 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.safety.QueueSafety.Verdict;
-import io.leveret.admin.web.text.Words;
+import io.leveret.admin.web.text.Formats;
 import java.util.Locale;
 import java.util.Map;
 
@@ -62,7 +62,8 @@ public final class Verdicts {
             if (count > 0 && verdict.isOutage()) {
                 return Pill.of(
                         "bad",
-                        Words.count(count, "queue") + " " + pill(verdict).text().toLowerCase(Locale.ROOT));
+                        Formats.count(count, "queue") + " "
+                                + pill(verdict).text().toLowerCase(Locale.ROOT));
             }
             unsafe += verdict.isFine() ? 0 : count;
         }
@@ -70,7 +71,7 @@ public final class Verdicts {
             return Pill.of("bad", "publishers blocked");
         }
         if (unsafe > 0) {
-            return Pill.of("warn", Words.count(unsafe, "queue") + " not safe");
+            return Pill.of("warn", Formats.count(unsafe, "queue") + " not safe");
         }
         return Pill.of(cluster.isWell() ? "ok" : "warn", "no queue at risk");
     }

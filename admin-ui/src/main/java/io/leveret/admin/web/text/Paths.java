@@ -23,7 +23,7 @@ public final class Paths {
 
     /** An exchange's page. */
     public static String exchange(String vhost, String name) {
-        return object("exchange", vhost, name.isEmpty() ? Words.DEFAULT_EXCHANGE : name);
+        return object("exchange", vhost, name.isEmpty() ? Formats.DEFAULT_EXCHANGE : name);
     }
 
     /** A name that cannot be part of a path goes into the query. */

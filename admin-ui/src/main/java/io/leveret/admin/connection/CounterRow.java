@@ -1,0 +1,22 @@
+package io.leveret.admin.connection;
+
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.MessageStats;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A counter of messages, as the pages of connections and channels list it. */
+public record CounterRow(String name, String total, String perSecond) {
+    static List<CounterRow> of(@Nullable MessageStats stats) {
+        List<CounterRow> list = new ArrayList<>();
+        if (stats != null) {
+            stats.counts()
+                    .forEach((counter, count) -> list.add(new CounterRow(
+                            counter.word().replace('_', ' '),
+                            Formats.number(count.total()),
+                            Formats.rate(count.perSecond()))));
+        }
+        return list;
+    }
+}

@@ -1,0 +1,60 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.NodeView;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A node that is down: since when, and what it held. */
+public record DownNodeNotice(String name, String since, String held) {
+
+    /** @param queues those that the user sees */
+    static List<DownNodeNotice> all(ClusterState cluster, List<QueueSafety> queues, Clock clock) {
+        return cluster.nodes().stream()
+                .filter(node -> !node.isRunning())
+                .map(node -> new DownNodeNotice(
+                        node.name(), since(cluster.absence(node.name()), clock), held(node, cluster, queues)))
+                .toList();
+    }
+
+    /** The name by which {@code bin/leveret} knows the node. */
+    public String localName() {
+        return name.split("@", 2)[0];
+    }
+
+    public String host() {
+        return name.substring(name.indexOf('@') + 1);
+    }
+
+    private static String since(ClusterState.@Nullable Absence absence, Clock clock) {
+        if (absence == null) {
+            return "";
+        }
+        String time = "since " + Formats.time(absence.noticed()) + " UTC";
+        return absence.led() == null
+                ? time + " or earlier"
+                : time + " (" + Formats.duration(Duration.between(absence.noticed(), clock.instant())) + ")";
+    }
+
+    private static String held(NodeView node, ClusterState cluster, List<QueueSafety> queues) {
+        if ("witness".equals(node.role())) {
+            return "It is a witness: it holds no queues, but its vote is missing.";
+        }
+        ClusterState.Absence absence = cluster.absence(node.name());
+        Integer led = absence == null ? null : absence.led();
+        long waiting = queues.stream()
+                .filter(queue -> node.name().equals(queue.queue().leader()))
+                .mapToLong(QueueSafety::count)
+                .sum();
+        return (led == null ? "" : "It led " + Formats.count(led, "queue") + ". ")
+                + "It has copies of " + Formats.count((long) node.leaders() + node.mirrors(), "queue") + "."
+                + (waiting == 0
+                        ? ""
+                        : " Without it, " + Formats.count(waiting, "queue") + (waiting == 1 ? " has" : " have")
+                                + " no leader.");
+    }
+}

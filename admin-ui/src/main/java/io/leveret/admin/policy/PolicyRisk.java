@@ -1,0 +1,52 @@
+package io.leveret.admin.policy;
+
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.control.PolicyPreview;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One kind of harm that a change of policies would do, besides moving and dropping copies.
+ *
+ * @param sentence what happens, for the preview
+ * @param cost the same in short, for the button that confirms it
+ */
+record PolicyRisk(int count, String sentence, String cost) {
+
+    /** Every kind, always in the same order. */
+    static List<PolicyRisk> all(PolicyPreview preview) {
+        return List.of(
+                of(preview.limited(), "queue", "may lose messages to a limit of length or time", "risk messages of"),
+                of(preview.expiring(), "queue", "would be deleted when unused, or sooner than now", "risk deleting"),
+                of(
+                        preview.blocked(),
+                        "queue",
+                        "would nack publishes, with fewer copies in sync than ha-min-in-sync",
+                        "block"),
+                of(
+                        preview.weakened(),
+                        "queue",
+                        "would confirm with fewer copies, or let a mirror lead that is not in sync",
+                        "weaken the mirroring of"),
+                of(
+                        preview.deadLettersLost(),
+                        "queue",
+                        "would lose dead letters: the dead-letter exchange or at-least-once ends",
+                        "lose dead letters of"),
+                of(
+                        preview.alternatesLost(),
+                        "exchange",
+                        "would drop unroutable messages: the alternate exchange ends",
+                        "lose unroutable messages of"));
+    }
+
+    /** The kinds that concern a queue or an exchange. */
+    static Stream<PolicyRisk> done(PolicyPreview preview) {
+        return all(preview).stream().filter(harm -> harm.count > 0);
+    }
+
+    private static PolicyRisk of(int count, String object, String predicate, String verb) {
+        String objects = Formats.count(count, object);
+        return new PolicyRisk(count, objects + " " + predicate, verb + " " + objects);
+    }
+}

@@ -1,0 +1,24 @@
+package io.leveret.admin.web.api;
+
+import io.leveret.admin.cluster.CommandAnswer;
+import io.leveret.admin.web.text.Json;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+
+/** Builds the answers of the HTTP API to changes. */
+public final class ApiResponses {
+    private ApiResponses() {}
+
+    /** Passes on the node's status, location and body. */
+    public static ResponseEntity<Object> of(CommandAnswer answer) {
+        ResponseEntity.BodyBuilder response = ResponseEntity.status(answer.status());
+        String location = answer.location();
+        if (location != null) {
+            response.header(HttpHeaders.LOCATION, location);
+        }
+        return answer.body().isBlank()
+                ? response.build()
+                : response.contentType(MediaType.APPLICATION_JSON).body(Json.parse(answer.body()));
+    }
+}

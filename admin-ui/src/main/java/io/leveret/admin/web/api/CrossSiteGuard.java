@@ -1,0 +1,39 @@
+package io.leveret.admin.web.api;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Set;
+import org.springframework.http.HttpHeaders;
+
+/**
+ * Refuses changes that come from a web page of another site. A browser that knows a password for the HTTP API adds it
+ * to every request, also to a form that another site makes it send. Browsers name the origin of a request in headers.
+ * Programs such as curl send no such header and are always accepted.
+ */
+final class CrossSiteGuard {
+    private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
+    private static final Set<String> OWN = Set.of("same-origin", "none");
+
+    private CrossSiteGuard() {}
+
+    static void refuseChange(HttpServletRequest request) {
+        if (!READING.contains(request.getMethod()) && isFromOtherSite(request)) {
+            throw new ApiProblem(403, "forbidden", "a web page of another site may not change anything here");
+        }
+    }
+
+    /** Older browsers, and all browsers on plain HTTP, send only {@code Origin}. */
+    private static boolean isFromOtherSite(HttpServletRequest request) {
+        String site = request.getHeader("Sec-Fetch-Site");
+        if (site != null) {
+            return !OWN.contains(site);
+        }
+        String origin = request.getHeader(HttpHeaders.ORIGIN);
+        return origin != null && !authority(origin).equalsIgnoreCase(request.getHeader(HttpHeaders.HOST));
+    }
+
+    /** The host and port of an origin. An origin without a host, such as {@code null}, is returned unchanged. */
+    private static String authority(String origin) {
+        int scheme = origin.indexOf("://");
+        return scheme < 0 ? origin : origin.substring(scheme + 3);
+    }
+}

@@ -1,0 +1,73 @@
+package io.leveret.admin.web.form;
+
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.web.text.RefusalTexts;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/**
+ * What a user has typed into a form, for the page after the redirect. Templates know it as {@code typed}.
+ *
+ * @param name which form of the page it was
+ * @param field the field that is wrong, or that the user fills in next; empty for none
+ * @param fault why the form was refused; empty when it was not
+ */
+public record SubmittedForm(String name, Map<String, String> fields, String field, String fault) {
+    static final String ATTRIBUTE = "typed";
+    static final SubmittedForm NONE = of("", Map.of());
+
+    /** The session holds the form until the next page, so values beyond so many characters in all are left out. */
+    private static final int KEPT_MAX = 200_000;
+
+    /** The form as it was sent. */
+    public static SubmittedForm of(String name, Map<String, String> fields) {
+        return new SubmittedForm(name, fields, "", "");
+    }
+
+    /** The form with a field that cannot be read. */
+    public SubmittedForm refused(FormFaultException wrong) {
+        return new SubmittedForm(name, fields, wrong.field(), String.valueOf(wrong.getMessage()));
+    }
+
+    /** The form with a fault that the cluster has found. */
+    public SubmittedForm refused(BrokerRefusedException refused) {
+        return new SubmittedForm(
+                name, fields, "", RefusalTexts.inWords(refused.error().reason()));
+    }
+
+    /** Hands the form to the next page. */
+    public void keep(RedirectAttributes flash) {
+        Map<String, String> kept = new HashMap<>();
+        int room = KEPT_MAX;
+        for (Map.Entry<String, String> each : fields.entrySet()) {
+            int length = each.getKey().length() + each.getValue().length();
+            if (length <= room) {
+                kept.put(each.getKey(), each.getValue());
+                room -= length;
+            }
+        }
+        flash.addFlashAttribute(ATTRIBUTE, new SubmittedForm(name, kept, field, fault));
+    }
+
+    /** This form if it has that name, and otherwise one without values. */
+    public SubmittedForm into(String form) {
+        return name.equals(form) ? this : NONE;
+    }
+
+    /** The text of a field; empty when there is none. */
+    public String value(String of) {
+        return fields.getOrDefault(of, "");
+    }
+
+    /** The value of {@code aria-invalid} for a field. */
+    public @Nullable String invalid(String candidate) {
+        return !fault.isEmpty() && field.equals(candidate) ? "true" : null;
+    }
+
+    /** Whether the user fills in this field next. */
+    public boolean hasFocus(String candidate) {
+        return fault.isEmpty() && field.equals(candidate);
+    }
+}

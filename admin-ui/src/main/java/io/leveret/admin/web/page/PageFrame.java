@@ -1,0 +1,157 @@
+package io.leveret.admin.web.page;
+
+import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.control.QueueGroup;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The bar, menus and footer of every page. The cluster is asked for their contents on first use. Not thread-safe. */
+public final class PageFrame {
+    public static final List<Integer> INTERVALS = List.of(5, 30, 0);
+
+    private final SignedInUser user;
+    private final String chosenVhost;
+    private final int every;
+    private final Instant now;
+    private final PageQuery query;
+    private final Supplier<Bar> reading;
+    private @Nullable Bar bar;
+
+    /**
+     * @param chosenVhost empty for all
+     * @param every seconds between refreshes; 0 turns refreshing off
+     */
+    PageFrame(SignedInUser user, String chosenVhost, int every, Instant now, PageQuery query, Supplier<Bar> reading) {
+        this.user = user;
+        this.chosenVhost = chosenVhost;
+        this.every = every;
+        this.now = now;
+        this.query = query;
+        this.reading = reading;
+    }
+
+    /**
+     * The state of the cluster, as the bar and the footer show it.
+     *
+     * @param health the summary in the bar
+     * @param alarms the titles of alarms and pauses
+     * @param vhosts the vhosts that the user may choose
+     */
+    record Bar(
+            String clusterName,
+            ClusterState cluster,
+            Pill health,
+            List<String> alarms,
+            List<String> vhosts,
+            String answeredBy,
+            String version) {}
+
+    /** Asks the cluster on the first call. */
+    Bar bar() {
+        Bar known = bar;
+        if (known == null) {
+            known = reading.get();
+            bar = known;
+        }
+        return known;
+    }
+
+    public SignedInUser user() {
+        return user;
+    }
+
+    public String clusterName() {
+        return bar().clusterName();
+    }
+
+    /** The state of the nodes that the bar shows. A page judges its queues by the same. */
+    public ClusterState cluster() {
+        return bar().cluster();
+    }
+
+    public Pill health() {
+        return bar().health();
+    }
+
+    public List<String> alarms() {
+        return bar().alarms();
+    }
+
+    public List<String> vhosts() {
+        return bar().vhosts();
+    }
+
+    /** The chosen vhost; empty for all. */
+    public String vhost() {
+        return vhosts().contains(chosenVhost) ? chosenVhost : "";
+    }
+
+    public int every() {
+        return every;
+    }
+
+    public String answeredBy() {
+        return bar().answeredBy();
+    }
+
+    public String version() {
+        return bar().version();
+    }
+
+    public String asOf() {
+        return Formats.time(now);
+    }
+
+    public Instant now() {
+        return now;
+    }
+
+    public PageQuery query() {
+        return query;
+    }
+
+    public List<Integer> intervals() {
+        return INTERVALS;
+    }
+
+    public boolean isMonitoring() {
+        return user.has(Tag.MONITORING);
+    }
+
+    public boolean isPolicymaker() {
+        return user.has(Tag.POLICYMAKER);
+    }
+
+    public boolean isAdministrator() {
+        return user.isAdministrator();
+    }
+
+    /**
+     * Whether the page shows objects of this vhost: it is the chosen one, or all are chosen and the user may see it.
+     */
+    public boolean shows(String candidate) {
+        return user.maySee(candidate) && (vhost().isEmpty() || vhost().equals(candidate));
+    }
+
+    /** The safety of those groups that the page shows. */
+    public List<QueueSafety> judged(List<QueueGroup> groups) {
+        return groups.stream()
+                .filter(group -> shows(group.example().vhost()))
+                .map(group -> QueueSafety.of(group, cluster()))
+                .toList();
+    }
+
+    public boolean isWithVhosts() {
+        return vhost().isEmpty() && vhosts().size() > 1;
+    }
+
+    public String tag() {
+        return user.tags().isEmpty() ? "" : user.tags().get(0);
+    }
+}

@@ -1,0 +1,132 @@
+package io.leveret.ctl.backup;
+
+import io.leveret.ctl.backup.BackupFolder.SavedQueue;
+import io.leveret.ctl.client.ControlClient.Answer;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Texts;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Restores the messages of one queue. The queue itself counts how many messages of this restore it has taken, and skips
+ * those that come again. So the filler keeps nothing between two runs.
+ */
+final class QueueRestore {
+    /** Pieces have 1 MiB, and a request may have 64 MiB. */
+    private static final int PIECES_MAX = 16;
+    /** A pass ends early when a new leader lacks the last page, or the first parts of a large message. */
+    private static final int IDLE_PASSES_MAX = 3;
+
+    private final BackupQueue queue;
+    private final SavedQueue saved;
+    private final long restore;
+    private long restored;
+    private long held;
+    private String fault = "";
+    private boolean isGone;
+
+    QueueRestore(Call call, SavedQueue saved, long restore) {
+        this.queue = new BackupQueue(call, saved.vhost(), saved.name());
+        this.saved = saved;
+        this.restore = restore;
+    }
+
+    /** Why a first run must not fill this queue; empty if it may. */
+    String obstacle() {
+        if (send(1, List.of())) {
+            return held > 0 ? "it has messages already, and must be absent or empty" : "";
+        }
+        return isGone ? "" : fault;
+    }
+
+    /** Sends what the queue lacks. A refusal ends this, and is in the report. */
+    void fill(BackupFolder folder) throws IOException {
+        send(1, List.of());
+        for (int idle = 0; fault.isEmpty() && restored < saved.messages() && idle < IDLE_PASSES_MAX; ) {
+            long before = restored;
+            folder.readPages(saved, this::offer);
+            idle += restored > before ? 0 : 1;
+        }
+    }
+
+    /** Asks again, because a restart may have taken a queue that is not durable. */
+    void check() {
+        if (isComplete()) {
+            send(1, List.of());
+        }
+    }
+
+    boolean isComplete() {
+        return fault.isEmpty() && restored == saved.messages();
+    }
+
+    /** @return whether the queue has all messages up to the end of this page */
+    private boolean offer(long first, JsonNode page) {
+        long last = first + page.size() - 1;
+        if (restored < last) {
+            if (page.size() == 1 && page.path(0).path("body").size() > PIECES_MAX) {
+                sendInParts(first, (ObjectNode) page.path(0));
+            } else {
+                send(first, page);
+            }
+            queue.passed(restored);
+        }
+        return fault.isEmpty() && restored >= last;
+    }
+
+    private void sendInParts(long number, ObjectNode message) {
+        List<JsonNode> pieces = List.copyOf(message.path("body").values());
+        long size = MessagePages.bytes(pieces);
+        for (int at = 0; at < pieces.size() && fault.isEmpty(); at += PIECES_MAX) {
+            message.putArray("body").addAll(pieces.subList(at, Math.min(pieces.size(), at + PIECES_MAX)));
+            message.putObject("part")
+                    .put("offset", MessagePages.bytes(pieces.subList(0, at)))
+                    .put("size", size);
+            send(number, List.of(message));
+        }
+    }
+
+    private boolean send(long first, Iterable<JsonNode> messages) {
+        Answer answer = queue.ask("restore", Map.of("restore", restore, "first", first, "messages", messages));
+        isGone = answer.status() == BackupQueue.GONE;
+        fault = BackupQueue.fault(answer, "restored");
+        restored = isGone ? 0 : answer.body().path("restored").asLong(restored);
+        held = answer.body().path("held").asLong(held);
+        return fault.isEmpty();
+    }
+
+    private String whyIncomplete() {
+        return fault.isEmpty() ? "the queue counts another number than the backup" : fault;
+    }
+
+    /** One line for people. */
+    String report() {
+        if (!isComplete()) {
+            return "Restored only " + restored + " of " + saved.messages() + " messages of " + queue + ": "
+                    + whyIncomplete();
+        }
+        String done = "Restored " + restored + " messages of " + queue;
+        return held >= restored
+                ? done
+                : done + ". It holds " + held + " now: the others have expired, were due, or were taken";
+    }
+
+    JsonNode toJson() {
+        ObjectNode json = Texts.NODES
+                .objectNode()
+                .put("vhost", saved.vhost())
+                .put("name", saved.name())
+                .put("saved", saved.messages())
+                .put("restored", restored)
+                .put("held", held);
+        return isComplete() ? json : json.put("error", whyIncomplete());
+    }
+
+    @Override
+    public String toString() {
+        return queue.toString();
+    }
+}

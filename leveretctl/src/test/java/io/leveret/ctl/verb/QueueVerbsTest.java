@@ -1,0 +1,74 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import org.junit.jupiter.api.Test;
+
+/** Tests the commands that list and change queues. */
+class QueueVerbsTest extends CtlTest {
+
+    @Test
+    void queuesAreListedWithTheRequestedColumns() {
+        answers.put(
+                "GET /queues/%2F",
+                "200 [{\"name\":\"q\",\"vhost\":\"/\",\"node\":\"rabbit1@localhost\",\"state\":\"running\",\"messages\":5,"
+                        + "\"policy\":\"all\",\"slave_nodes\":[\"rabbit2@localhost\"],\"synchronised_slave_nodes\":[],"
+                        + "\"arguments\":{\"x-max-length\":10,\"x-dead-letter-exchange\":\"dlx\"}},"
+                        + "{\"name\":\"down\",\"vhost\":\"/\",\"node\":\"rabbit2@localhost\",\"state\":\"down\",\"policy\":null,"
+                        + "\"arguments\":{}}]");
+        assertThat(run("list_queues").out())
+                .isEqualTo("Timeout: 60.0 seconds ...\nListing queues for vhost / ...\nname\tmessages\nq\t5\ndown\t\n");
+        assertThat(run("list_queues", "-q", "--no-table-headers", "name,policy", "state")
+                        .out())
+                .isEqualTo("q\tall\trunning\ndown\t\tdown\n");
+        assertThat(run("list_queues", "-s", "--online", "name").out()).isEqualTo("q\n");
+        assertThat(run("list_queues", "-s", "--offline", "name").out()).isEqualTo("down\n");
+        assertThat(run("list_queues", "-s", "--local", "name").out()).isEqualTo("q\n");
+        assertThat(run("list_queues", "-s", "pid", "slave_pids", "synchronised_slave_pids")
+                        .out())
+                .containsPattern(
+                        "(?m)^<rabbit1@localhost\\.\\d+\\.\\d+\\.0>\t\\[<rabbit2@localhost\\.\\d+\\.\\d+\\.0>]\t\\[]$");
+        assertThat(run("list_queues", "-s", "arguments").out())
+                .isEqualTo("[{\"x-max-length\",10},{\"x-dead-letter-exchange\",\"dlx\"}]\n[]\n");
+        assertThat(run("list_queues", "--formatter", "json", "name", "messages", "arguments")
+                        .out())
+                .isEqualTo("[\n{\"name\":\"q\",\"messages\":5,\"arguments\":[[\"x-max-length\",\"signedint\",10],"
+                        + "[\"x-dead-letter-exchange\",\"longstr\",\"dlx\"]]}\n"
+                        + ",{\"name\":\"down\",\"messages\":\"\",\"arguments\":[]}\n]\n");
+        answers.put("GET /queues/%2F", "200 []");
+        assertThat(run("list_queues").out()).isEqualTo("Timeout: 60.0 seconds ...\nListing queues for vhost / ...\n");
+        assertThat(run("list_queues", "--formatter", "json").out()).isEqualTo("[\n]\n");
+    }
+
+    @Test
+    void queuesAreSynchronisedPurgedAndDeleted() {
+        answers.put("GET /queues/%2F/m", "200 {\"name\":\"m\",\"slave_nodes\":[],\"messages_ready\":5}");
+        answers.put("GET /queues/%2F/plain", "200 {\"name\":\"plain\"}");
+        answers.put("POST /queues/%2F/m/actions", "204");
+        answers.put("DELETE /queues/%2F/m/contents", "204");
+        answers.put("DELETE /queues/%2F/m?if-empty=false&if-unused=false", "204");
+        answers.put(
+                "DELETE /queues/%2F/m?if-empty=true&if-unused=false",
+                "400 {\"error\":\"bad_request\",\"reason\":\"queue 'm' in vhost '/' not empty\"}");
+        assertThat(run("sync_queue", "m")).isEqualTo(new Run(0, "Synchronising queue 'm' in vhost '/' ...\n", ""));
+        assertThat(run("sync_queue", "plain").err()).isEqualTo("Error:\nnot_mirrored\n");
+        assertThat(run("sync_queue", "nosuch"))
+                .isEqualTo(new Run(69, "Synchronising queue 'nosuch' in vhost '/' ...\n", "Error:\nnot_found\n"));
+        assertThat(run("cancel_sync_queue", "m").out())
+                .isEqualTo("Stopping synchronising queue 'm' in vhost '/' ...\nnot_syncing\n");
+        answers.put("GET /queues/%2F/m/trace", """
+200 {"steps":[{"micros":1500,"node":"a","what":"on disk"},{"node":"b","what":"on disk"}]}""");
+        assertThat(run("trace_message", "m").out()).endsWith("    1.500 ms  a  on disk\n     not yet  b  on disk\n");
+        answers.put("GET /queues/%2F/m/trace", "200 {\"steps\":[]}");
+        assertThat(run("trace_message", "m").err()).contains("No message came");
+        assertThat(run("purge_queue", "m").out()).isEqualTo("Purging queue 'm' in vhost '/' ...\n");
+        assertThat(run("delete_queue", "m").out())
+                .isEqualTo(
+                        "Deleting queue 'm' on vhost '/' ...\nQueue was successfully deleted with 5 ready messages\n");
+        assertThat(run("delete_queue", "--if-empty", "m"))
+                .isEqualTo(new Run(
+                        64, "Deleting queue 'm' on vhost '/' if queue is empty ...\n", "Error:\nQueue is not empty\n"));
+        assertThat(run("delete_queue", "nosuch").err()).isEqualTo("Error:\nQueue not found\n");
+    }
+}

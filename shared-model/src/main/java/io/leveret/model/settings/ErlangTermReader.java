@@ -1,0 +1,186 @@
+package io.leveret.model.settings;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Parses one term of Erlang that ends with a full stop, as {@code rabbitmq.config} has it. */
+final class ErlangTermReader {
+    private static final int DEPTH_MAX = 50;
+    private static final String DELIMITERS = "[]{}(),<>\"'%";
+
+    private final String text;
+    private int at;
+    private int line = 1;
+
+    private ErlangTermReader(String text) {
+        this.text = text;
+    }
+
+    /** The text is not a term. */
+    static final class NotATermException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final int line;
+
+        NotATermException(int line, String reason) {
+            super(reason);
+            this.line = line;
+        }
+
+        int line() {
+            return line;
+        }
+    }
+
+    static ErlangTerm read(String text) throws NotATermException {
+        ErlangTermReader reader = new ErlangTermReader(text.replace("\uFEFF", ""));
+        ErlangTerm term = reader.term(0);
+        reader.expect('.');
+        reader.skipSpace();
+        if (reader.at < reader.text.length()) {
+            throw reader.fault("there is more after the full stop that ends the term");
+        }
+        return term;
+    }
+
+    private ErlangTerm term(int depth) throws NotATermException {
+        skipSpace();
+        if (depth > DEPTH_MAX) {
+            throw fault("lists and tuples are nested more than " + DEPTH_MAX + " deep");
+        }
+        int from = line;
+        switch (peek()) {
+            case '[' -> {
+                at++;
+                return new ErlangTerm.Sequence(elements(']', depth));
+            }
+            case '{' -> {
+                at++;
+                return new ErlangTerm.Tuple(elements('}', depth), from);
+            }
+            case '"' -> {
+                return new ErlangTerm.Text(quoted('"'));
+            }
+            case '\'' -> {
+                return new ErlangTerm.Atom(quoted('\''));
+            }
+            case '<' -> {
+                return binary();
+            }
+            default -> {
+                return word();
+            }
+        }
+    }
+
+    private List<ErlangTerm> elements(char end, int depth) throws NotATermException {
+        List<ErlangTerm> elements = new ArrayList<>();
+        skipSpace();
+        while (peek() != end) {
+            if (!elements.isEmpty()) {
+                expect(',');
+            }
+            elements.add(term(depth + 1));
+            skipSpace();
+            if (peek() != end && peek() != ',') {
+                throw fault("a comma or '" + end + "' is missing");
+            }
+        }
+        at++;
+        return List.copyOf(elements);
+    }
+
+    private ErlangTerm binary() throws NotATermException {
+        expect('<');
+        expect('<');
+        skipSpace();
+        String value = peek() == '"' ? quoted('"') : "";
+        expect('>');
+        expect('>');
+        return new ErlangTerm.Text(value);
+    }
+
+    private String quoted(char quote) throws NotATermException {
+        StringBuilder value = new StringBuilder();
+        at++;
+        while (peek() != quote) {
+            char each = next();
+            value.append(each == '\\' ? escaped(next()) : each);
+        }
+        at++;
+        return value.toString();
+    }
+
+    private static char escaped(char letter) {
+        return switch (letter) {
+            case 'n' -> '\n';
+            case 't' -> '\t';
+            case 'r' -> '\r';
+            case 's' -> ' ';
+            default -> letter;
+        };
+    }
+
+    private ErlangTerm word() throws NotATermException {
+        int from = at;
+        while (at < text.length() && !isEnd(text.charAt(at))) {
+            at++;
+        }
+        String word = text.substring(from, at);
+        if (word.isEmpty()) {
+            throw fault("'" + peek() + "' is not expected here");
+        }
+        return Character.isDigit(word.charAt(word.length() - 1))
+                        && word.matches("[+-]?[0-9]+(\\.[0-9]+)?(e[+-]?[0-9]+)?")
+                ? new ErlangTerm.Digits(word)
+                : new ErlangTerm.Atom(word);
+    }
+
+    /** A full stop ends a word, unless a digit follows it, as in a number. */
+    private boolean isEnd(char each) {
+        boolean isInNumber = each == '.' && at + 1 < text.length() && Character.isDigit(text.charAt(at + 1));
+        return Character.isWhitespace(each) || DELIMITERS.indexOf(each) >= 0 || (each == '.' && !isInNumber);
+    }
+
+    private void expect(char wanted) throws NotATermException {
+        skipSpace();
+        if (peek() != wanted) {
+            throw fault("'" + wanted + "' is missing before '" + peek() + "'");
+        }
+        at++;
+    }
+
+    private char peek() throws NotATermException {
+        if (at >= text.length()) {
+            throw fault("the file ends too early");
+        }
+        return text.charAt(at);
+    }
+
+    private char next() throws NotATermException {
+        char each = peek();
+        at++;
+        if (each == '\n') {
+            line++;
+        }
+        return each;
+    }
+
+    /** Skips white space and comments, which begin with a percent sign. */
+    private void skipSpace() {
+        boolean isComment = false;
+        while (at < text.length()) {
+            char each = text.charAt(at);
+            isComment = (isComment || each == '%') && each != '\n';
+            if (!isComment && !Character.isWhitespace(each)) {
+                return;
+            }
+            line += each == '\n' ? 1 : 0;
+            at++;
+        }
+    }
+
+    private NotATermException fault(String reason) {
+        return new NotATermException(line, reason);
+    }
+}

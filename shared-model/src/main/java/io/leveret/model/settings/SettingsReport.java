@@ -1,0 +1,63 @@
+package io.leveret.model.settings;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Collects what somebody should know about their settings, and what keeps the process from starting. */
+final class SettingsReport {
+    private final List<String> faults = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, List<Setting>> withoutEffect = new LinkedHashMap<>();
+    private final Map<String, List<Setting>> missing = new LinkedHashMap<>();
+
+    /** What is wrong. */
+    List<String> faults() {
+        return faults;
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    void fault(Setting setting, String reason) {
+        faults.add(setting.place() + " " + setting.key() + ": " + reason);
+    }
+
+    void warn(Setting setting, String reason) {
+        warnings.add(setting.place() + " " + setting.key() + ": " + reason);
+    }
+
+    void withoutEffect(Setting setting, String reason) {
+        withoutEffect.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
+    }
+
+    void missing(Setting setting, String reason) {
+        missing.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
+    }
+
+    /** A line for each warning and for each function that is missing, and one for all settings without effect. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>(warnings);
+        missing.forEach((reason, settings) -> lines.add("missing: " + named(settings) + ": " + reason));
+        if (!withoutEffect.isEmpty()) {
+            List<String> parts = new ArrayList<>();
+            withoutEffect.forEach((reason, settings) ->
+                    parts.add(settings.stream().map(SettingsReport::named).collect(Collectors.joining(", ")) + " ("
+                            + reason + ")"));
+            lines.add("these settings have no effect: " + String.join("; ", parts));
+        }
+        return lines;
+    }
+
+    private static String named(List<Setting> settings) {
+        String name = named(settings.get(0));
+        return settings.size() == 1 ? name : name + " and " + (settings.size() - 1) + " more";
+    }
+
+    private static String named(Setting setting) {
+        return setting.place().equals(setting.key()) ? setting.key() : setting.place() + " " + setting.key();
+    }
+}
