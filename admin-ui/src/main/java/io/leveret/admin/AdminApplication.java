@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
- * Serves the HTTP API and the pages, and records changes. It holds no broker state, so any number of instances may run.
+ * Serves the HTTP API and the management UI, and records changes. It holds no broker state, so any number of instances may run.
  */
 @SpringBootApplication
 @ConfigurationPropertiesScan

@@ -1,4 +1,4 @@
-/** The admin: the HTTP API, the pages and the history of changes. */
+/** The admin: the HTTP API, the management UI and the history of changes. */
 @NullMarked
 package io.leveret.admin;
 

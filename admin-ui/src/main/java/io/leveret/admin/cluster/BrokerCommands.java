@@ -1,7 +1,7 @@
 package io.leveret.admin.cluster;
 
 /**
- * Changes the cluster. Every change by the API and the pages goes through this interface.
+ * Changes the cluster. Every change by the API and the management UI goes through this interface.
  *
  * <ul>
  *   <li>{@link BrokerRefusedException}: a node refused the change. Nothing was changed.

@@ -3,7 +3,7 @@ package io.leveret.admin.cluster;
 import io.leveret.model.view.NamedView;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the changes of the whole cluster, for the API and the pages. */
+/** Builds the changes of the whole cluster, for the API and the management UI. */
 public final class ClusterMutations {
     private ClusterMutations() {}
 

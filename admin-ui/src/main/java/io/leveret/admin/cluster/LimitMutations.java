@@ -2,7 +2,7 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.control.Value;
 
-/** Builds the changes of limits, for the API and the pages. */
+/** Builds the changes of limits, for the API and the management UI. */
 public final class LimitMutations {
     private LimitMutations() {}
 

@@ -22,7 +22,7 @@ import org.springframework.stereotype.Component;
  * whole list, and each queue is then a group of its own.
  *
  * <p>The bar needs the groups at every refresh of every user. They are used for five times as long as they took to
- * read. A small cluster is therefore shown up to date, and a large one spends little time on the pages. A change made
+ * read. A small cluster is therefore shown up to date, and a large one spends little time on the management UI. A change made
  * through this admin clears them. Any thread.
  */
 @Component

@@ -1,4 +1,4 @@
-/** The client of the control API, for the pages and the HTTP API. */
+/** The client of the control API, for the management UI and the HTTP API. */
 @NullMarked
 package io.leveret.admin.cluster;
 

@@ -20,7 +20,7 @@ final class ConnectionColumns {
             ColumnChoice.usual("channels", "Channels"),
             ColumnChoice.usual("received", "From client"),
             ColumnChoice.usual("sent", "To client"),
-            ColumnChoice.extra("pending", "Waiting to be sent"),
+            ColumnChoice.extra("pending", "Send pending"),
             ColumnChoice.usual("connected", "Connected"));
 
     static final TableList.Columns<ConnectionRow> SORTED = new TableList.Columns<>(

@@ -61,7 +61,7 @@ class ConnectionPages {
         Confirmation.of(
                         "Close connection " + close + " of " + connection.user() + "?",
                         "Its exclusive queues are deleted with their messages, and so are auto-delete queues that lose "
-                                + "their last consumer. Other unacked messages go back to their queues.",
+                                + "their last consumer. Other unacked messages are requeued.",
                         "Close connection",
                         "/connections")
                 .askUnlessConfirmed(fields);

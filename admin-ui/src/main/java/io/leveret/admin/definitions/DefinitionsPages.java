@@ -81,7 +81,8 @@ class DefinitionsPages {
         byte[] bytes = file.getBytes();
         String name = String.valueOf(file.getOriginalFilename());
         if (!background.start(user.name(), () -> outcome(name, bytes, into, isDryRun))) {
-            flash.addFlashAttribute("refused", "Another import is under way. Send the file again when it has ended.");
+            flash.addFlashAttribute(
+                    "refused", "Another import is in progress. Upload the file again when it has finished.");
         }
         return "redirect:/definitions";
     }

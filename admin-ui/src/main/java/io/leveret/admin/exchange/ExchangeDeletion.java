@@ -68,7 +68,7 @@ class ExchangeDeletion {
         try {
             int count = bindings(in, name).size();
             if (count > seen) {
-                flash.addFlashAttribute("refused", "The exchange has got more bindings meanwhile. Look at them first.");
+                flash.addFlashAttribute("refused", "Bindings were added in the meantime. Review them first.");
                 return "redirect:" + link(in, name);
             }
             commands.apply(ExchangeMutations.delete(in, name, count == 0));

@@ -17,9 +17,9 @@ final class ExchangeHints {
                             "Gets the messages that match no binding.")),
             new Group(
                     "x-consistent-hash",
-                    Hint.of("Hash a header", "hash-header", "", "This header chooses the queue, not the routing key."),
+                    Hint.of("Hash header", "hash-header", "", "This header chooses the queue, not the routing key."),
                     Hint.of(
-                            "Hash a property",
+                            "Hash property",
                             "hash-property",
                             "message_id",
                             "message_id, correlation_id or timestamp chooses the queue.")),

@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.control.PublishRequest;
 
-/** Builds the changes of exchanges, for the API and the pages. */
+/** Builds the changes of exchanges, for the API and the management UI. */
 final class ExchangeMutations {
     private static final String KIND = "exchange";
 

@@ -67,7 +67,7 @@ class FederationPages {
                 case "delete" -> {
                     Confirmation.of(
                                     "Delete upstream " + name + " in " + vhost + "?",
-                                    "All its links end. Messages that wait there for federated exchanges are deleted, "
+                                    "All its federation links stop. Messages that the upstream holds for federated exchanges are deleted, "
                                             + "unless resource-cleanup-mode is never.",
                                     "Delete upstream",
                                     "/federation")
@@ -77,7 +77,7 @@ class FederationPages {
                 }
                 case "restart" -> {
                     commands.apply(FederationMutations.restart(vhost, name));
-                    flash.addFlashAttribute("done", "The link starts again.");
+                    flash.addFlashAttribute("done", "The federation link is restarting.");
                 }
                 default -> save(fields, vhost, name.strip(), flash);
             }

@@ -7,7 +7,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Component;
 
-/** Reads the recorded changes, for the pages. */
+/** Reads the recorded changes, for the management UI. */
 @Component
 public class History implements DeletionLog {
     private final ChangeRepository changes;

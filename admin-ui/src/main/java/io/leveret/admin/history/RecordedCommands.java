@@ -104,7 +104,7 @@ class RecordedCommands implements BrokerCommands {
             return changes.save(change);
         } catch (DataAccessException broken) {
             LOG.error(
-                    "The database of the history fails. This change is not recorded: {} {} {}",
+                    "The history database has failed. This change is not recorded: {} {} {}",
                     mutation.verb(),
                     mutation.subject().kind(),
                     mutation.subject().name(),
@@ -123,7 +123,7 @@ class RecordedCommands implements BrokerCommands {
             changes.save(change);
         } catch (DataAccessException broken) {
             LOG.error(
-                    "The database of the history fails. The result of a change is not recorded: {} {}",
+                    "The history database has failed. The result of a change is not recorded: {} {}",
                     outcome,
                     Json.text(change.name()),
                     broken);

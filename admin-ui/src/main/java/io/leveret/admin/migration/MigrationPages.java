@@ -63,16 +63,16 @@ class MigrationPages {
             String done = switch (step) {
                 case "start" -> {
                     commands.apply(MigrationMutations.start(Map.of("from", from.strip())));
-                    yield "The definitions are here, and all queues are linked. Move the consumers now, then"
+                    yield "The definitions are imported, and all queues are ready to migrate. Move the consumers now, then"
                             + " the publishers.";
                 }
                 case "drain" -> {
                     commands.apply(MigrationMutations.drain(pattern));
-                    yield "All messages of these queues are on their way.";
+                    yield "These queues are being drained.";
                 }
                 case "back" -> {
                     commands.apply(MigrationMutations.back());
-                    yield "Messages go back to the other cluster from now on.";
+                    yield "Messages now flow back to the source cluster.";
                 }
                 default -> {
                     commands.apply(MigrationMutations.finish(force));

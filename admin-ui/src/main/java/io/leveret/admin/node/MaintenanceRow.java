@@ -31,7 +31,7 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
             return "Start it first.";
         }
         if (node.isPaused()) {
-            return "It has no majority of the nodes with it.";
+            return "It cannot reach a majority of the nodes.";
         }
         if (left == null) {
             return "It does not answer, or a node runs an older release.";
@@ -76,7 +76,7 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
             return effect;
         }
         return effect + " No other node can lead " + Formats.count(staying.size(), "queue")
-                + ", which a stop of this node would take away: "
+                + ", which would be unavailable while this node is stopped: "
                 + String.join(", ", staying.subList(0, Math.min(NAMED_MAX, staying.size())))
                 + (staying.size() > NAMED_MAX ? " and others." : ".");
     }

@@ -7,7 +7,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.history.Statistics;
 import org.springframework.stereotype.Component;
 
-/** Drains and revives nodes and resets statistics, for the API and the pages. */
+/** Drains and revives nodes and resets statistics, for the API and the management UI. */
 @Component
 class NodeActions {
     private final BrokerCommands commands;

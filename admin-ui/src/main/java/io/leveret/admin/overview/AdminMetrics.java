@@ -36,7 +36,7 @@ class AdminMetrics {
                                 id.getName(),
                                 Tags.of(id.getTags()),
                                 id.getBaseUnit(),
-                                "Time of requests to the HTTP API and the pages",
+                                "Duration of requests to the HTTP API and the management UI",
                                 id.getType())
                         : id;
             }

@@ -151,7 +151,7 @@ class ClusterPage {
         String node = fields.getOrDefault("node", "");
         Confirmation.of(
                         "Forget node " + node + "?",
-                        "The cluster gives up its vote and all its copies of queues. It refuses if only this node has "
+                        "The cluster removes its vote and all its queue replicas. It refuses if only this node has "
                                 + "some confirmed messages. The node keeps its data, but can only return as a new node, "
                                 + "which sets its messages aside. If its disk is intact, start it instead.",
                         "Forget node",

@@ -51,7 +51,7 @@ public record DownNodeNotice(String name, String since, String held) {
                 .mapToLong(QueueSafety::count)
                 .sum();
         return (led == null ? "" : "It led " + Formats.count(led, "queue") + ". ")
-                + "It has copies of " + Formats.count((long) node.leaders() + node.mirrors(), "queue") + "."
+                + "It has replicas of " + Formats.count((long) node.leaders() + node.mirrors(), "queue") + "."
                 + (waiting == 0
                         ? ""
                         : " Without it, " + Formats.count(waiting, "queue") + (waiting == 1 ? " has" : " have")

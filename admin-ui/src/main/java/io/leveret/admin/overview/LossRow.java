@@ -29,9 +29,9 @@ public record LossRow(NodeLoss loss, String shortNode) {
         }
         List<String> parts = new ArrayList<>();
         parts.add(Formats.count(loss.unavailable(), "queue") + " unavailable"
-                + (loss.gone() > 0 ? ", " + Formats.number(loss.gone()) + " of them (transient) for good" : ""));
+                + (loss.gone() > 0 ? ", " + Formats.number(loss.gone()) + " of them (transient) permanently" : ""));
         if (loss.nack() > 0) {
-            parts.add(Formats.number(loss.nack()) + " would nack publishes until another copy is in sync");
+            parts.add(Formats.number(loss.nack()) + " would nack publishes until another replica is in sync");
         }
         parts.add(
                 loss.loseMessages() > 0

@@ -17,15 +17,15 @@ public record NodeDetail(NodeView node) {
             "queue_procs",
             "Messages in queues",
             "other_proc",
-            "Heap in use otherwise",
+            "Other heap in use",
             "allocated_unused",
-            "Heap kept for later",
+            "Heap allocated but unused",
             "binary",
-            "Buffers outside the heap",
+            "Off-heap buffers",
             "code",
             "Code and classes",
             "other_system",
-            "The rest of the process");
+            "Other process memory");
 
     private static final Map<String, String> COUNTERS = Map.ofEntries(
             Map.entry("connection_created", "Connections opened"),
@@ -36,10 +36,10 @@ public record NodeDetail(NodeView node) {
             Map.entry("queue_created", "Queues created here"),
             Map.entry("queue_deleted", "Queues deleted here"),
             Map.entry("gc_num", "Garbage collections"),
-            Map.entry("io_read_count", "Records read from the journal"),
-            Map.entry("io_write_count", "Writes to the journal"),
-            Map.entry("io_sync_count", "Fsyncs of the journal"),
-            Map.entry("msg_store_write_count", "Records written to the journal"),
+            Map.entry("io_read_count", "Journal records read"),
+            Map.entry("io_write_count", "Journal writes"),
+            Map.entry("io_sync_count", "Journal fsyncs"),
+            Map.entry("msg_store_write_count", "Journal records written"),
             Map.entry("io_read_bytes", "Bytes read from disk"),
             Map.entry("io_write_bytes", "Bytes written to disk"));
 
@@ -95,11 +95,11 @@ public record NodeDetail(NodeView node) {
             facts.put("Processors", Formats.number(figures.processors()));
             facts.put("Threads", Formats.number(figures.threadsUsed()));
             facts.put("Sockets", Formats.number(figures.socketsUsed()));
-            facts.put("Disk alarm below", Formats.bytes(figures.diskFreeLimit()));
+            facts.put("Disk free limit", Formats.bytes(figures.diskFreeLimit()));
             facts.put(
                     "Heartbeat timeout",
                     figures.netTicktime() == null ? Formats.UNKNOWN : figures.netTicktime() + " s");
-            facts.put("Data folder", figures.dataFolder() == null ? Formats.UNKNOWN : figures.dataFolder());
+            facts.put("Data directory", figures.dataFolder() == null ? Formats.UNKNOWN : figures.dataFolder());
         }
         facts.put(
                 "Metadata",

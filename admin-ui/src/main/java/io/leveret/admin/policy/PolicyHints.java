@@ -45,8 +45,8 @@ final class PolicyHints {
                     "One click",
                     List.of(
                             new Hint("Mirror to all nodes", "ha-mode=all; ha-sync-mode=automatic"),
-                            new Hint("Two copies", "ha-mode=exactly; ha-params=2; ha-sync-mode=automatic"),
-                            new Hint("Three copies", "ha-mode=exactly; ha-params=3; ha-sync-mode=automatic"),
+                            new Hint("Two replicas", "ha-mode=exactly; ha-params=2; ha-sync-mode=automatic"),
+                            new Hint("Three replicas", "ha-mode=exactly; ha-params=3; ha-sync-mode=automatic"),
                             new Hint("Chosen nodes…", "ha-mode=nodes; ha-params="))),
             new Group(
                     "Mirroring",

@@ -16,17 +16,17 @@ record PolicyRisk(int count, String sentence, String cost) {
     /** Every kind, always in the same order. */
     static List<PolicyRisk> all(PolicyPreview preview) {
         return List.of(
-                of(preview.limited(), "queue", "may lose messages to a limit of length or time", "risk messages of"),
+                of(preview.limited(), "queue", "may lose messages to a length limit or a TTL", "risk messages of"),
                 of(preview.expiring(), "queue", "would be deleted when unused, or sooner than now", "risk deleting"),
                 of(
                         preview.blocked(),
                         "queue",
-                        "would nack publishes, with fewer copies in sync than ha-min-in-sync",
+                        "would nack publishes, with fewer in-sync replicas than ha-min-in-sync",
                         "block"),
                 of(
                         preview.weakened(),
                         "queue",
-                        "would confirm with fewer copies, or let a mirror lead that is not in sync",
+                        "would confirm with fewer replicas, or promote an unsynchronised mirror",
                         "weaken the mirroring of"),
                 of(
                         preview.deadLettersLost(),

@@ -70,7 +70,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                                 + (tie.applies().equals(name) ? "" : " Give it another priority."))));
         losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
         if (losses(preview).isEmpty()) {
-            pills.add(Pill.of("ok", "No queue has fewer copies in sync on the way"));
+            pills.add(Pill.of("ok", "No queue loses an in-sync replica during the change"));
         }
         return pills;
     }
@@ -79,7 +79,7 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
     static List<String> losses(PolicyPreview preview) {
         List<String> losses = new ArrayList<>();
         if (preview.lessSafe() > 0) {
-            losses.add(Formats.count(preview.lessSafe(), "queue") + " would have fewer copies in sync");
+            losses.add(Formats.count(preview.lessSafe(), "queue") + " would have fewer in-sync replicas");
         }
         PolicyRisk.done(preview).map(PolicyRisk::sentence).forEach(losses::add);
         return losses;

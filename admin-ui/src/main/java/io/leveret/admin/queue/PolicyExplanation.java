@@ -93,7 +93,7 @@ final class PolicyExplanation {
     private static String inWords(PolicyPrecedence.Rule rule) {
         return switch (rule) {
             case LOWER -> "; the smaller applies";
-            case MORE_REPLICAS -> "; the one with more copies applies";
+            case MORE_REPLICAS -> "; the one with more replicas applies";
             case OPERATOR_POLICY -> "; the operator policy has precedence";
             case ARGUMENT -> "; the argument has precedence";
         };

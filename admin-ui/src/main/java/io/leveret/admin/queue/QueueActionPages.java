@@ -72,7 +72,8 @@ class QueueActionPages {
         String action = fields.getOrDefault("do", "");
         String destination = fields.getOrDefault("destination", "");
         String count = fields.getOrDefault("count", "").strip();
-        String refusal = "“At most” takes a whole number below a billion. Leave it empty for all ready messages.";
+        String refusal =
+                "“Max messages” must be a whole number below a billion. Leave it empty for all ready messages.";
         if (count.matches("[0-9]{0,9}")) {
             MoveRequest request = new MoveRequest(
                     action,
@@ -85,7 +86,7 @@ class QueueActionPages {
                         + PercentEncoding.encode(Json.parse(answer).path("id").asString(""));
             } catch (BrokerRefusedException refused) {
                 refusal = refused.status() == 401
-                        ? "This takes the permissions to read the queue and to write to amq.default."
+                        ? "This requires read permission on the queue and write permission on amq.default."
                         : FormAction.sentence(refused.error().reason());
             }
         }

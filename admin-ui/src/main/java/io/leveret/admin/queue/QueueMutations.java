@@ -10,7 +10,7 @@ import io.leveret.model.control.QueueAction;
 import io.leveret.model.control.QueueDeclaration;
 import java.util.Map;
 
-/** Builds the changes of queues, for the API and the pages. */
+/** Builds the changes of queues, for the API and the management UI. */
 final class QueueMutations {
     private static final String KIND = "queue";
 

@@ -177,7 +177,7 @@ class QueuePage {
                 action + " from " + name + "?",
                 List.of(
                         isTaken
-                                ? "The messages leave the queue for good. No consumer gets them."
+                                ? "The messages are removed permanently. No consumer gets them."
                                 : "The messages go to the queue’s dead-letter exchange. Without one they are lost.",
                         "The next page shows them once, and of each payload only the first "
                                 + Formats.bytes(FetchedRow.PAYLOAD_BYTES_MAX) + "."),

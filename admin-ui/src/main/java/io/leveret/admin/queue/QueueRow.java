@@ -38,7 +38,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     private static final Map<String, Feature> BY_KEY = Map.of(
-            "message-ttl", new Feature("TTL", "message time to live"),
+            "message-ttl", new Feature("TTL", "message TTL"),
             "expires", new Feature("Exp", "deleted when unused"),
             "max-length", new Feature("Lim", "length limit"),
             "max-length-bytes", new Feature("LimB", "length limit in bytes"),
@@ -123,7 +123,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     public String verdictNote() {
         return switch (safety.reason()) {
             case NO_SPARE_NODE -> "no node to spare";
-            case NO_SPARE_COPY -> "no copy to spare";
+            case NO_SPARE_COPY -> "no replica to spare";
             default -> safety.verdict().isOutage() ? Advice.of(safety) : withoutLeader();
         };
     }
@@ -148,11 +148,11 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return switch (safety.verdict()) {
             case SAFE ->
                 "No confirmed message is lost and the queue stays available when any one node is lost: "
-                        + safety.inSync() + " of " + safety.replicas().size() + " copies are in sync.";
+                        + safety.inSync() + " of " + safety.replicas().size() + " replicas are in sync.";
             case TEMPORARY -> finding + ".";
             case AT_RISK, ONE_COPY ->
                 finding + (withoutLeader().isEmpty() ? "" : ": " + withoutLeader()) + ". " + Advice.of(safety);
-            case BLOCKED -> finding + ". Consumers go on. " + Advice.of(safety);
+            case BLOCKED -> finding + ". Consumers are not affected. " + Advice.of(safety);
             case DOWN, PAUSED -> finding + ". Nothing is confirmed or delivered. " + Advice.of(safety);
         };
     }

@@ -48,8 +48,8 @@ public final class Advice {
             case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
             case NO_POLICY ->
                 "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
-            case NO_MIRROR -> "Ask for two copies or more, on nodes that run.";
-            case ONE_NODE -> "Add nodes, so that there is a place for mirrors.";
+            case NO_MIRROR -> "Ask for at least two replicas, on running nodes.";
+            case ONE_NODE -> "Add nodes to host mirrors.";
             case TEMPORARY, MIRRORED -> "Nothing to do.";
         };
     }
@@ -80,7 +80,7 @@ public final class Advice {
                             ? "Wait for a mirror to be in sync."
                             : "ha-sync-mode is manual: synchronise it.";
                 case ReplicaView.State.BROKEN:
-                    return "The copy on " + node + " is broken" + (reason == null ? "." : ": " + reason + ".");
+                    return "The replica on " + node + " is broken" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.DOWN:
                     return "Start " + node + "; only the difference is copied.";
                 default:

@@ -31,7 +31,7 @@ import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 
 /**
- * Configures authentication. Requests to the HTTP API have a password each (see {@code web.ApiAccess}); the pages have
+ * Configures authentication. Requests to the HTTP API have a password each (see {@code ApiAccess}); the management UI has
  * a login form and a session. The cluster checks the passwords, and the admin stores no users.
  */
 @Configuration(proxyBeanMethods = false)

@@ -1,6 +1,6 @@
 package io.leveret.admin.security;
 
-/** A user's tags. They give rights in the HTTP API and the pages, but none over messages. */
+/** A user's tags. They give rights in the HTTP API and the management UI, but none over messages. */
 public enum Tag {
     /** May see and change objects in vhosts where the user has a permission. */
     MANAGEMENT("management"),

@@ -83,7 +83,7 @@ class ShovelPages {
                 }
                 case "restart" -> {
                     commands.apply(ShovelMutations.restart(vhost, name));
-                    done(flash, name, "starts again");
+                    done(flash, name, "is restarting");
                 }
                 case "pause" -> {
                     pause(vhost, name, true);
@@ -91,7 +91,7 @@ class ShovelPages {
                 }
                 case "resume" -> {
                     pause(vhost, name, false);
-                    done(flash, name, "moves messages again");
+                    done(flash, name, "is resumed");
                 }
                 default -> save(fields, vhost, name.strip(), flash);
             }

@@ -28,7 +28,7 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
         return switch (shovel.state()) {
             case "running" ->
                 "blocked".equals(shovel.blockedStatus())
-                        ? new Pill("warn", "blocked", "The target has an alarm and accepts no publishes")
+                        ? new Pill("warn", "blocked", "The destination is blocked by a resource alarm")
                         : Pill.of("ok", "running");
             case "terminated" -> Pill.of("bad", "failed");
             case "paused" -> Pill.of("", "paused");

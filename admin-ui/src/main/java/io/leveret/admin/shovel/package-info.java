@@ -1,4 +1,4 @@
-/** The states of shovels: the HTTP API and the pages. */
+/** The states of shovels: the HTTP API and the management UI. */
 @NullMarked
 package io.leveret.admin.shovel;
 

@@ -7,8 +7,10 @@ import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.model.view.NamedView;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 
@@ -32,17 +34,22 @@ class QueueListTest extends AdminTest {
 
     @Test
     void concurrentCallersShareOneRequest() {
+        CountDownLatch callers = new CountDownLatch(8);
         queues.clear();
         NODE.forget();
         NODE.on("GET /queues", request -> {
-            LockSupport.parkNanos(50_000_000);
+            Awaitility.await().until(() -> callers.getCount() == 0);
             return FakeNode.json(200, Samples.queues());
         });
-        List<Integer> seen = IntStream.range(0, 8)
-                .parallel()
-                .mapToObj(i -> queues.groups().size())
+        List<CompletableFuture<Integer>> seen = IntStream.range(0, 8)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> {
+                            callers.countDown();
+                            return queues.groups().size();
+                        },
+                        task -> new Thread(task).start()))
                 .toList();
-        assertThat(seen).containsOnly(3);
+        assertThat(seen).map(CompletableFuture::join).containsOnly(3);
         assertThat(NODE.received())
                 .filteredOn(one -> one.target().equals("/queues"))
                 .hasSize(1);

@@ -66,7 +66,7 @@ class ImportPageTest extends AdminTest {
             assertThat(browser.upload(PAGE, "{}").statusCode()).isEqualTo(302);
             assertThat(browser.get(PAGE).body()).contains("512 of 9,000 changes are made");
             browser.upload(PAGE, "{}");
-            assertThat(browser.get(PAGE).body()).contains("Another import is under way");
+            assertThat(browser.get(PAGE).body()).contains("Another import is in progress");
         } finally {
             end.complete(REPORT);
         }

@@ -7,27 +7,21 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
-import io.leveret.admin.fixture.FakeCluster;
+import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.security.SignedInUser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.data.domain.Limit;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextHolder;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
 
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.MOCK)
-class RecordedCommandsTest {
-    private static final FakeNode NODE = FakeCluster.on(new FakeNode());
+class RecordedCommandsTest extends AdminTest {
     private static final ControlPath POLICY = ControlPath.of("policies", "/", "ha-all");
 
     @Autowired
@@ -36,21 +30,8 @@ class RecordedCommandsTest {
     @Autowired
     private ChangeRepository changes;
 
-    @DynamicPropertySource
-    static void settings(DynamicPropertyRegistry registry) {
-        registry.add("leveret.nodes", NODE::address);
-        registry.add("leveret.secret", () -> FakeNode.SECRET);
-        registry.add("spring.datasource.url", () -> "jdbc:h2:mem:history");
-    }
-
-    @AfterAll
-    static void close() {
-        NODE.close();
-    }
-
     @BeforeEach
     void signIn() {
-        FakeCluster.on(NODE);
         changes.deleteAll();
         SignedInUser ops = new SignedInUser("ops", List.of("administrator"), List.of("/"), "");
         SecurityContextHolder.getContext()

@@ -53,6 +53,6 @@ class MigrationPagesTest extends WithoutBrowserTest {
         assertThat(NODE.changes())
                 .singleElement()
                 .satisfies(change -> assertThat(change.body()).contains("\"pattern\":\"^o\""));
-        assertThat(get("/migration").body()).contains("All messages of these queues are on their way.");
+        assertThat(get("/migration").body()).contains("These queues are being drained.");
     }
 }

@@ -28,7 +28,7 @@ class NodePagesTest extends AdminTest {
         assertThat(browser.get("/maintenance?drain=rabbit1%40localhost").body())
                 .contains(
                         "closes 12 connections and moves 1 leader.",
-                        "take away: alone.",
+                        "is stopped: alone.",
                         "No other node is in service");
         assertThat(NODE.changes()).isEmpty();
     }

@@ -79,7 +79,7 @@ public final class BackupFolder {
         createFolders(folder.toAbsolutePath());
         try (Stream<Path> files = Files.list(folder)) {
             if (files.findAny().isPresent()) {
-                throw CtlFailure.error(CtlFailure.DATA, folder + " is not empty. Give each backup a new folder.");
+                throw CtlFailure.error(CtlFailure.DATA, folder + " is not empty. Use a new directory for each backup.");
             }
         }
     }

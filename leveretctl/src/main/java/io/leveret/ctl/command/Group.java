@@ -15,7 +15,7 @@ public enum Group {
     SHOVELS("Shovel plugin"),
     FEDERATION("Federation plugin"),
     MIGRATION("Migration"),
-    STANDBY("Standby cluster"),
+    STANDBY("Active-passive replication"),
     POLICIES("Policies"),
     VHOSTS("Virtual hosts"),
     CONFIGURATION("Configuration and Environment"),

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 /** Commands that copy a running cluster to a folder, and a folder into a new cluster. */
 final class BackupVerbs {
     private static final String BACKUP_AGAIN =
-            "The backup is incomplete. Run it again into an empty folder; --queue-pattern can leave the queue out.";
+            "The backup is incomplete. Run it again into an empty directory; --queue-pattern can leave the queue out.";
 
     private BackupVerbs() {}
 
@@ -36,7 +36,7 @@ final class BackupVerbs {
                 Verb.of(
                                 "backup",
                                 Group.BACKUP,
-                                "Copies the definitions and messages of the running cluster to a new folder",
+                                "Backs up the definitions and messages of the running cluster to a new directory",
                                 call -> run(call, BackupVerbs::backup))
                         .withArguments("<folder>")
                         .withOptions(
@@ -52,7 +52,7 @@ final class BackupVerbs {
                 Verb.of(
                                 "restore",
                                 Group.BACKUP,
-                                "Puts a backup into a new cluster",
+                                "Restores a backup into a new cluster",
                                 call -> run(call, BackupVerbs::restore))
                         .withArguments("<folder>")
                         .withOptions(Option.flag(
@@ -69,7 +69,7 @@ final class BackupVerbs {
         try {
             work.run(call, new BackupFolder(Path.of(call.argument(0))));
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "Cannot use the folder " + call.argument(0) + ": " + e);
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "Cannot use the directory " + call.argument(0) + ": " + e);
         }
     }
 

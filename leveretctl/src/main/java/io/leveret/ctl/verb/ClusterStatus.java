@@ -66,7 +66,7 @@ final class ClusterStatus {
 
     private static String memberLines(JsonNode members) {
         return members.isEmpty()
-                ? "(this node runs an earlier release, which does not tell)"
+                ? "(this node runs an earlier release, which does not report its members)"
                 : members.values().stream().map(ClusterStatus::memberLine).collect(lines());
     }
 

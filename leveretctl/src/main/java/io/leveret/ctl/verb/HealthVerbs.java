@@ -50,18 +50,22 @@ final class HealthVerbs {
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if an alarm is in effect on the node",
                         call -> checkAlarms(call, false)),
-                Verb.of("check_port_listener", Group.MONITORING, "Health check of one port", HealthVerbs::checkPort)
+                Verb.of(
+                                "check_port_listener",
+                                Group.MONITORING,
+                                "Health check that a listener is active on a port",
+                                HealthVerbs::checkPort)
                         .withArguments("<port>"),
                 Verb.of(
                                 "check_protocol_listener",
                                 Group.MONITORING,
-                                "Health check of one protocol",
+                                "Health check that a listener is active for a protocol",
                                 HealthVerbs::checkProtocol)
                         .withArguments("<protocol>"),
                 Verb.of(
                         "check_running",
                         Group.MONITORING,
-                        "Health check that the broker runs",
+                        "Health check that the broker is running",
                         HealthVerbs::checkRunning),
                 Verb.of(
                         "check_virtual_hosts",
@@ -71,18 +75,18 @@ final class HealthVerbs {
                                 call,
                                 "Checking if all vhosts are running on node " + call.node() + " ...",
                                 "Node " + call.node() + " reported all vhosts as running")),
-                Verb.of("is_booting", Group.MONITORING, "Says whether the broker is starting", HealthVerbs::isBooting),
-                Verb.of("is_running", Group.MONITORING, "Says whether the broker runs", HealthVerbs::isRunning),
-                Verb.of("listeners", Group.MONITORING, "Lists the ports of the node", HealthVerbs::listeners),
+                Verb.of("is_booting", Group.MONITORING, "Checks whether the broker is booting", HealthVerbs::isBooting),
+                Verb.of("is_running", Group.MONITORING, "Checks whether the broker is running", HealthVerbs::isRunning),
+                Verb.of("listeners", Group.MONITORING, "Lists the listeners of the node", HealthVerbs::listeners),
                 Verb.of(
                         "memory_breakdown",
                         Group.MONITORING,
-                        "Says what the node uses its memory for",
+                        "Displays the node's memory use by category",
                         HealthVerbs::memory),
                 Verb.of(
                         "server_version",
                         Group.MONITORING,
-                        "Says which version the node speaks",
+                        "Displays the RabbitMQ version that the node is compatible with",
                         HealthVerbs::version));
     }
 

@@ -36,7 +36,7 @@ final class ListenerVerbs {
                 Verb.of(
                         "certificates",
                         Group.MONITORING,
-                        "Displays the certificates of every listener with TLS",
+                        "Displays the certificates of all TLS listeners",
                         ListenerVerbs::certificates),
                 Verb.of(
                                 "check_certificate_expiration",
@@ -67,12 +67,12 @@ final class ListenerVerbs {
                 Verb.of(
                         "suspend_listeners",
                         Group.OPERATIONS,
-                        "Closes the ports for AMQP. Connections stay",
+                        "Suspends the AMQP listeners. Existing connections stay open",
                         call -> change(call, "suspend", "no longer accept client connections!")),
                 Verb.of(
                         "resume_listeners",
                         Group.OPERATIONS,
-                        "Opens the ports for AMQP again",
+                        "Resumes the AMQP listeners",
                         call -> change(call, "resume", "now accept client connections")));
     }
 

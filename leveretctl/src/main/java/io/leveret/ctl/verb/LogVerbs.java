@@ -32,7 +32,7 @@ public final class LogVerbs {
 
     static List<Verb> all() {
         return List.of(
-                Verb.of("log_location", Group.LOGS, "Shows where the log of a node is", LogVerbs::location)
+                Verb.of("log_location", Group.LOGS, "Displays the location of the node's log", LogVerbs::location)
                         .withOptions(Option.ignored("--all", "").or("-a")),
                 Verb.of("log_tail", Group.LOGS, "Prints the last lines of the log", LogVerbs::tail)
                         .withOptions(Option.value("--number", "<number>", "The number of lines (default: 50)")
@@ -40,20 +40,20 @@ public final class LogVerbs {
                 Verb.of(
                                 "log_tail_stream",
                                 Group.LOGS,
-                                "Prints new lines of the log, for some seconds or until it is interrupted",
+                                "Streams new log lines, for a duration or until interrupted",
                                 LogVerbs::stream)
                         .withOptions(DURATION),
-                Verb.of("rotate_logs", Group.LOGS, "Lets the log go on in an empty file", LogVerbs::rotate),
+                Verb.of("rotate_logs", Group.LOGS, "Rotates the log file", LogVerbs::rotate),
                 Verb.of(
                                 "set_log_level",
                                 Group.LOGS,
-                                "Sets the level of the log until the process ends",
+                                "Sets the log level until the process restarts",
                                 LogVerbs::setLevel)
                         .withArguments("<log_level>"),
                 Verb.of(
                                 "consume_event_stream",
                                 Group.LOGS,
-                                "Prints the events of a node as JSON, one on each line",
+                                "Streams the internal events of a node as JSON lines",
                                 LogVerbs::events)
                         .withOptions(
                                 DURATION,
@@ -78,7 +78,7 @@ public final class LogVerbs {
             return;
         }
         if (slice.path("missed").asLong(0) > 0) {
-            call.say("(the node has no earlier lines in memory; 'log_location' says where they are)");
+            call.say("(the node has no earlier lines in memory; 'log_location' shows the log file)");
         }
         slice.path("items").forEach(line -> call.print(line.asString("")));
     }

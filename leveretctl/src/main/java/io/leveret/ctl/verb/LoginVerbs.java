@@ -29,7 +29,7 @@ final class LoginVerbs {
                 Verb.of(
                         "reset_node_auth_attempt_metrics",
                         Group.MONITORING,
-                        "Resets the counts of attempts to log in",
+                        "Resets the authentication attempt metrics",
                         LoginVerbs::resetAttempts),
                 Verb.of(
                                 "list_node_auth_attempt_stats",
@@ -40,12 +40,12 @@ final class LoginVerbs {
                 Verb.of(
                         "enable_auth_attempt_source_tracking",
                         Group.MONITORING,
-                        "Counts attempts by user and address, as after a start",
+                        "Counts authentication attempts by user and remote address (default)",
                         call -> track(call, "PUT", "Enabling")),
                 Verb.of(
                         "disable_auth_attempt_source_tracking",
                         Group.MONITORING,
-                        "Counts further attempts by protocol only",
+                        "Counts authentication attempts by protocol only",
                         call -> track(call, "DELETE", "Disabling")));
     }
 

@@ -23,12 +23,12 @@ final class MachineVerbs {
                 Verb.of(
                         "command_line_arguments",
                         Group.RUNTIME,
-                        "Lists the options of the node's Java",
+                        "Lists the JVM arguments of the node",
                         MachineVerbs::arguments),
                 Verb.of(
                         "os_env",
                         Group.RUNTIME,
-                        "Lists the node's variables of Leveret and RabbitMQ, without secrets",
+                        "Lists the node's Leveret and RabbitMQ environment variables, without secrets",
                         MachineVerbs::variables),
                 Verb.of(
                         "list_network_interfaces",
@@ -43,12 +43,12 @@ final class MachineVerbs {
                 Verb.of(
                         "erlang_cookie_sources",
                         Group.RUNTIME,
-                        "Shows where this command line finds the secret of the cluster",
+                        "Displays where the CLI finds the cluster secret",
                         MachineVerbs::secretSource),
                 Verb.of(
                         "erlang_cookie_hash",
                         Group.RUNTIME,
-                        "Prints a hash of that secret, to compare it between machines",
+                        "Prints a hash of the cluster secret, to compare it between machines",
                         MachineVerbs::secretHash));
     }
 
@@ -94,7 +94,7 @@ final class MachineVerbs {
     private static void secretSource(Call call) {
         String source = new ClusterSecret(call.environment()).source();
         call.tell(
-                "The secret of the cluster comes from " + source,
+                "The cluster secret comes from " + source,
                 Texts.NODES.objectNode().put("source", source));
     }
 
@@ -103,7 +103,7 @@ final class MachineVerbs {
         // The plain hash of a long secret is its key for HMAC, so that must not be shown.
         String marked = "fingerprint of " + new ClusterSecret(call.environment()).read();
         String hash = ControlSignature.digest(marked.getBytes(StandardCharsets.UTF_8));
-        call.say("Hash of the secret that this command line has ...");
+        call.say("Hash of the cluster secret that this CLI uses ...");
         call.tell(hash, Texts.NODES.objectNode().put("result", "ok").put("value", hash));
     }
 }

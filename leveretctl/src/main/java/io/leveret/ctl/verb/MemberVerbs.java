@@ -44,16 +44,12 @@ final class MemberVerbs {
                                 Option.flag("--disc", "Joins as a disk node, which every node is"),
                                 Option.flag("--ram", "Joins as a disk node, too: there are no RAM nodes"),
                                 DISCARD),
-                Verb.of(
-                                "rename_cluster_node",
-                                Group.CLUSTER,
-                                "Lets the node keep its data under another name",
-                                MemberVerbs::rename)
+                Verb.of("rename_cluster_node", Group.CLUSTER, "Renames the node, keeping its data", MemberVerbs::rename)
                         .withArguments("<oldnode1> <newnode1> [oldnode2] [newnode2] ...", 2, Verb.ANY_NUMBER),
                 Verb.of(
                                 "update_cluster_nodes",
                                 Group.CLUSTER,
-                                "Lets a stopped node learn the present members from another one",
+                                "Makes a stopped node fetch the current cluster members from a seed node",
                                 MemberVerbs::update)
                         .withArguments("<seed_node>"),
                 Verb.of(
@@ -65,7 +61,7 @@ final class MemberVerbs {
                 Verb.of(
                         "force_reset",
                         Group.CLUSTER,
-                        "Deletes the node's data without a word to its cluster",
+                        "Deletes the node's data without notifying its cluster",
                         call -> reset(call, "force_reset", "Forcefully resetting")),
                 Verb.of(
                                 "change_cluster_node_type",
@@ -123,7 +119,7 @@ final class MemberVerbs {
             String to = names.get(i + 1);
             if (from.equals(call.node())) {
                 change(call, "rename", Map.of("name", to));
-                call.print("End the process of " + from + ", and start it as " + to + " with the same data folder");
+                call.print("End the process of " + from + ", and start it as " + to + " with the same data directory");
             } else {
                 call.print(
                         "Renaming " + from
@@ -197,7 +193,7 @@ final class MemberVerbs {
                     + switch (queue.path("kind").asString("")) {
                         case "not_in_sync" -> "loses the messages that its other replicas lack";
                         case "stale_promotion" ->
-                            "gets a leader that may lack messages, until the node with its whole copy returns";
+                            "gets a leader that may lack messages, until the node with its complete replica returns";
                         default -> "is lost: it has no mirror";
                     });
         }

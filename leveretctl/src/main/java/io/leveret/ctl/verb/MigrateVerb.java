@@ -44,7 +44,7 @@ final class MigrateVerb {
 
     static List<Verb> all() {
         return List.of(Verb.of(
-                        "migrate", Group.MIGRATION, "Moves a running RabbitMQ cluster to this one", MigrateVerb::run)
+                        "migrate", Group.MIGRATION, "Migrates a running RabbitMQ cluster to this one", MigrateVerb::run)
                 .withArguments("(check | start | status | drain [<pattern>] | back | finish)", 1, 2)
                 .withOptions(
                         Option.value(
@@ -110,7 +110,7 @@ final class MigrateVerb {
     private static String from(Call call) {
         String from = call.option(FROM);
         if (from == null) {
-            throw new UsageFailure("Error (argument validation): name the HTTP API of the other cluster:"
+            throw new UsageFailure("Error (argument validation): name the HTTP API of the source cluster:"
                     + " --from http://user:password@host:15672");
         }
         return from;
@@ -128,7 +128,7 @@ final class MigrateVerb {
         Answer answer = call.client().ask("POST", PATH, body);
         MigrationReport report = report(call, accepted(answer));
         if (report.test() != null) {
-            call.say("The definitions are here, and all queues are linked: " + report.test() + ".");
+            call.say("The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
         }
         call.say("Move the consumers now, then the publishers. See 'migrate status'.");
     }
@@ -177,7 +177,7 @@ final class MigrateVerb {
                             report.diskFree() / MIB);
             call.say(String.format(
                     Locale.ROOT,
-                    "%d messages wait there. They take %d MiB for each copy%s. To move them takes about %d minutes.",
+                    "%d messages are queued on the source cluster. They take %d MiB for each replica%s. To move them takes about %d minutes.",
                     report.messages(),
                     report.bytes() / MIB,
                     free,
@@ -217,7 +217,7 @@ final class MigrateVerb {
                     "reason", text(each.reason())));
         }
         queues.printStream();
-        call.say(view.clients().size() + " clients are still connected to the other cluster"
+        call.say(view.clients().size() + " clients are still connected to the source cluster"
                 + (view.clients().isEmpty() ? "." : ":"));
         Listing clients = new Listing(call, List.of("client", "address", "user", "vhost", "protocol"));
         for (RemainingClient each : view.clients()) {
@@ -234,12 +234,12 @@ final class MigrateVerb {
     private static void drain(Call call) {
         String pattern = call.arguments().size() > 1 ? call.argument(1) : ".*";
         accepted(call.client().ask("POST", PATH + "/drain", Map.of("pattern", pattern)));
-        call.say("All messages of queues that match '" + pattern + "' are on their way. See 'migrate status'.");
+        call.say("All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
     private static void back(Call call) {
         accepted(call.client().ask("POST", PATH + "/back", null));
-        call.say("Messages go back to the other cluster from now on, as its consumers want them. Move the clients back,"
+        call.say("Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                 + " then 'migrate drain'.");
     }
 

@@ -41,8 +41,8 @@ final class NodeStatus {
                     "Node " + call.node()
                             + " is paused and serves no clients: it has no majority of the cluster, or its disk does not answer.");
             call.print(
-                    "It goes on by itself when that ends. Start the other nodes, or mend the network. If they are lost for good, use force_boot.");
-            call.print("What it says of the cluster may be out of date.\n");
+                    "It resumes automatically. Start the other nodes, or repair the network. If they are permanently lost, use force_boot.");
+            call.print("Its view of the cluster may be stale.\n");
         }
     }
 

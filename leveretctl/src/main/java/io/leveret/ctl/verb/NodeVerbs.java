@@ -62,7 +62,7 @@ final class NodeVerbs {
                 Verb.of(
                         "force_boot_report",
                         Group.CLUSTER,
-                        "Lists what came back, may come twice or was abandoned on this node after a force_boot",
+                        "Lists the messages that were recovered, possibly duplicated or abandoned on this node after force_boot",
                         NodeVerbs::forceBootReport),
                 Verb.of("set_cluster_name", Group.CONFIGURATION, "Sets the cluster name", NodeVerbs::setClusterName)
                         .withArguments("<name>"),
@@ -139,7 +139,7 @@ final class NodeVerbs {
 
     private static void forceBootReport(Call call) {
         JsonNode lines = call.client().get("/node/process/force_boot");
-        call.say("Listing what became of the queues of " + call.node() + " after force_boot ...");
+        call.say("Listing the outcome for the queues of " + call.node() + " after force_boot ...");
         List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
         new Listing(call, columns).addAll(lines).printStream();
     }

@@ -44,7 +44,7 @@ final class PluginVerbs {
                 Verb.of(
                                 "directories",
                                 Group.PLUGINS,
-                                "Says that there are no plugin directories",
+                                "Displays the plugin directories: there are none",
                                 PluginVerbs::directories)
                         .withOptions(Option.ignored("--offline", ""), Option.ignored("--online", "")),
                 several("enable", "Enables one or more plugins", 0, PluginVerbs::enable),

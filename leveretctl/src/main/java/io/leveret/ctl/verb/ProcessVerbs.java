@@ -33,7 +33,7 @@ final class ProcessVerbs {
                 Verb.of(
                                 "shutdown",
                                 Group.NODES,
-                                "Stops the process of a node on this machine, and waits until it has ended",
+                                "Stops the process of a node on this machine, and waits until it has exited",
                                 call -> stop(call, !call.has("no-wait")))
                         .withOptions(
                                 Option.flag("--wait", "Waits until the process has exited (default)"),
@@ -41,14 +41,14 @@ final class ProcessVerbs {
                 Verb.of(
                                 "stop",
                                 Group.NODES,
-                                "Stops the process of a node on this machine. With a pid file, waits until it has ended",
+                                "Stops the process of a node on this machine. With a pid file, waits until it has exited",
                                 ProcessVerbs::stop)
                         .withArguments("[<pidfile>]", 0, 1)
                         .withOptions(Option.flag("--idempotent", "Succeeds if the node is not running")),
                 Verb.of(
                                 "wait",
                                 Group.NODES,
-                                "Waits until a node on this machine runs, as long as its process exists",
+                                "Waits until a node on this machine has booted; fails if its process exits",
                                 ProcessVerbs::await)
                         .withArguments("[<pidfile>]", 0, 1)
                         .withOptions(Option.value("--pid", "<pid>", "The process id, in place of a pid file")

@@ -40,14 +40,14 @@ final class QueueVerbs {
                 Verb.of(
                                 "trace_message",
                                 Group.REPLICATION,
-                                "Shows what the confirm of the next message of a queue waits for, with times",
+                                "Traces the publisher confirm of a queue's next message, with the latency of each step",
                                 QueueVerbs::trace)
                         .withArguments("<queue>")
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "rebalance",
                                 Group.REPLICATION,
-                                "Spreads the leaders of queues evenly over the nodes",
+                                "Rebalances queue leaders across the nodes",
                                 QueueVerbs::rebalance)
                         .withArguments("[all]", 0, 1)
                         .withOptions(

@@ -43,7 +43,7 @@ final class SetAsideVerbs {
                 Verb.of(
                                 "restore_set_aside",
                                 Group.CLUSTER,
-                                "Puts messages that the node has set aside back into their queue, or into another one",
+                                "Restores set-aside messages to their queue, or to another one",
                                 SetAsideVerbs::restore)
                         .withArguments("[<id> ...]", 0, Verb.ANY_NUMBER)
                         .withOptions(

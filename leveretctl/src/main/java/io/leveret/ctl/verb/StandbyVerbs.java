@@ -29,7 +29,7 @@ final class StandbyVerbs {
         return List.of(Verb.of(
                         NAME,
                         Group.STANDBY,
-                        "Follows another cluster, shows how far behind this one is, or makes this one active",
+                        "Replicates from an active cluster, displays the replication lag, or promotes this passive cluster",
                         StandbyVerbs::run)
                 .withArguments("(follow <amqp_uri>[,<amqp_uri> ...] <http_uri> | status | promote)", 1, 3)
                 .withOptions(Option.VHOST));
@@ -44,7 +44,7 @@ final class StandbyVerbs {
         } else if (what.equals("promote") && call.arguments().size() == 1) {
             promote(call);
         } else {
-            throw UsageFailure.badArgument("give follow with two addresses, status, or promote");
+            throw UsageFailure.badArgument("expected follow with two URIs, status, or promote");
         }
     }
 
@@ -67,7 +67,8 @@ final class StandbyVerbs {
         }
         ControlClient.accepted(call.client()
                 .ask("PUT", PercentEncoding.path("parameters", "shovel", vhost, NAME), Map.of("value", link)));
-        call.say("This cluster follows the other one in virtual host '" + vhost + "'. 'standby status' tells how far.");
+        call.say("This cluster now replicates from the active one in virtual host '" + vhost
+                + "'. 'standby status' shows the replication lag.");
     }
 
     /** The links of the cluster, with what their nodes tell of them. */
@@ -91,7 +92,7 @@ final class StandbyVerbs {
     }
 
     private static void status(Call call) {
-        call.say("Standby status on node " + call.node() + " ...");
+        call.say("Replication status on node " + call.node() + " ...");
         new Listing(call, COLUMNS).addAll(links(call)).printList();
     }
 
@@ -99,7 +100,7 @@ final class StandbyVerbs {
         List<JsonNode> links = links(call);
         if (links.isEmpty()) {
             throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "this cluster follows no other one, so it is active already");
+                    CtlFailure.UNAVAILABLE, "this cluster replicates from no other one, so it is already active");
         }
         for (JsonNode link : links) {
             String vhost = link.path("vhost").asString();
@@ -116,8 +117,8 @@ final class StandbyVerbs {
             JsonNode lag = link.path("lag_seconds");
             call.say("Virtual host '" + vhost + "' is active. "
                     + (lag.isNumber()
-                            ? "It has what was published until " + lag.asLong() + " seconds ago."
-                            : "It is not known how much it has: nothing was compared since its node started."));
+                            ? "Replication lag at promotion: " + lag.asLong() + " seconds."
+                            : "The replication lag is unknown: it has not been measured since the node started."));
         }
     }
 }

@@ -77,7 +77,7 @@ final class SupportVerbs {
                 Verb.of(
                         "force_gc",
                         Group.CONFIGURATION,
-                        "Does nothing: Java collects garbage by itself",
+                        "Has no effect: the JVM manages garbage collection",
                         call -> answer(call, "Java collects garbage on node " + call.node() + " by itself", "")),
                 Verb.of(
                                 "hipe_compile",

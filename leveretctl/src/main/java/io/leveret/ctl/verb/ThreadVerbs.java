@@ -38,7 +38,7 @@ final class ThreadVerbs {
                 Verb.of(
                                 "maybe_stuck",
                                 Group.RUNTIME,
-                                "Prints the stacks of threads that do not get on",
+                                "Prints the stack traces of threads that make no progress",
                                 ThreadVerbs::stuck)
                         .withOptions(SAMPLE_INTERVAL),
                 Verb.of(
@@ -50,7 +50,7 @@ final class ThreadVerbs {
                 Verb.of(
                                 "runtime_thread_stats",
                                 Group.RUNTIME,
-                                "Measures how much of a core each thread uses",
+                                "Samples the CPU use of each thread",
                                 ThreadVerbs::statistics)
                         .withOptions(SAMPLE_INTERVAL));
     }

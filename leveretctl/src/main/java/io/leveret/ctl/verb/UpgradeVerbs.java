@@ -54,7 +54,7 @@ final class UpgradeVerbs {
                 Verb.of(
                         "post_upgrade",
                         Group.UPGRADE,
-                        "Spreads the leaders of queues evenly over the nodes",
+                        "Rebalances queue leaders across the nodes",
                         UpgradeVerbs::rebalance));
     }
 
@@ -115,7 +115,7 @@ final class UpgradeVerbs {
             throw CtlFailure.error(
                     CtlFailure.TIMED_OUT,
                     "After " + seconds + " seconds the node still has " + left(progress)
-                            + ". It goes on draining: run 'drain' again to wait longer, or 'revive'.");
+                            + ". It continues to drain: run 'drain' again to wait longer, or 'revive'.");
         }
         progress.path("staying")
                 .forEach(queue ->
@@ -139,7 +139,7 @@ final class UpgradeVerbs {
         if (answer.isMissing()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,
-                    "The version of this node has no maintenance mode. Stop it: that hands its queues over, too.");
+                    "The version of this node has no maintenance mode. Stop it instead, which also transfers its queue leaders.");
         }
         ControlClient.accepted(answer);
     }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates policies for the pages, the HTTP API, the command line and imports. The error messages are those of
+ * Validates policies for the management UI, the HTTP API, the command line and imports. The error messages are those of
  * RabbitMQ, which writes values as Erlang terms ({@code <<"x">>} for a text).
  *
  * <p>The keys are checked in groups: first the general keys in alphabetical order, then the mirroring keys, then those

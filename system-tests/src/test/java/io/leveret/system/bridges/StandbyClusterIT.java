@@ -46,9 +46,9 @@ class StandbyClusterIT {
             int followed = BATCH * followed(passive);
             assertThat(passive.ctl(1, "standby", "status").out()).contains("messages_waiting", "lag_seconds");
             Cluster.Output promote = passive.ctl(1, "standby", "promote");
-            assertThat(promote.out()).as("%s", promote).contains("Virtual host '/' is active.", "seconds ago");
+            assertThat(promote.out()).as("%s", promote).contains("Virtual host '/' is active.", "Replication lag at promotion");
             Cluster.Output again = passive.ctl(1, "standby", "promote");
-            assertThat(again.err()).as("%s", again).contains("it is active already");
+            assertThat(again.err()).as("%s", again).contains("it is already active");
 
             try (Connection connection = passive.connect(1)) {
                 for (String queue : List.of(DIRECT, BOUND)) {

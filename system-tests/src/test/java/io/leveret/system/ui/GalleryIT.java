@@ -87,7 +87,7 @@ class GalleryIT {
 
     private void take(Operator operator, String name, String path) throws IOException {
         operator.opens(path);
-        assertThat(operator.reads("body", "")).as(path).doesNotContain("no such page", "did not work");
+        assertThat(operator.reads("body", "")).as(path).doesNotContain("no such page", "request failed");
         takeOpenPage(operator, name);
     }
 

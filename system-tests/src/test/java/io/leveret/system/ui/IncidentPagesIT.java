@@ -42,7 +42,7 @@ class IncidentPagesIT {
             withoutAMajority(operator);
             operator.opens(MIRRORED);
             cluster.startTheDead();
-            operator.reads("#verdict", "Safe", "3 of 3 copies are in sync");
+            operator.reads("#verdict", "Safe", "3 of 3 replicas are in sync");
             operator.reads("#health.warn", "3 of 3 nodes");
             operator.opens("/");
             operator.reads("#calm #safety", "1 queue would survive");

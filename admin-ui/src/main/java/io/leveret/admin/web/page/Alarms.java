@@ -12,7 +12,7 @@ import java.util.List;
 /** Alarms and pauses of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
 public final class Alarms {
     private static final String LAST_RESORT =
-            "Only if the others are gone for good, run leveretctl stop_app, force_boot "
+            "Only if the others are permanently lost, run leveretctl stop_app, force_boot "
                     + "and start_app on one node: see docs/operating/recovery.md.";
 
     private Alarms() {}
@@ -30,7 +30,7 @@ public final class Alarms {
                 "The cluster has no majority and is paused",
                 "No queue takes or delivers messages, and nothing can be changed. "
                         + Advice.of(QueueSafety.Reason.NO_MAJORITY, cluster)
-                        + " The cluster goes on by itself when more than half of its nodes reach each other. "
+                        + " The cluster resumes automatically when a majority of its nodes reach each other. "
                         + LAST_RESORT));
         banners.addAll(of(cluster.nodes(), cluster, false));
         return banners;
@@ -48,10 +48,10 @@ public final class Alarms {
             NodeFigures figures = node.figures();
             boolean isDiskHanging = figures != null && Boolean.TRUE.equals(figures.isDiskHanging());
             if (isDiskHanging) {
-                banners.add(new Banner(
-                        "The disk of " + name + " does not answer",
-                        "The node is suspended, and its queues move to other nodes. It returns by itself when the disk "
-                                + "answers."));
+                banners.add(
+                        new Banner(
+                                "The disk of " + name + " does not answer",
+                                "The node is suspended, and its queues move to other nodes. It resumes automatically when the disk responds."));
             } else if (isPauseShown && node.isRunning() && node.isPaused()) {
                 banners.add(new Banner(
                         name + " has no majority and is paused",

@@ -14,7 +14,7 @@ import org.springframework.web.util.UriUtils;
  */
 record MissingObject(Kind kind, String vhost, String name) {
     private static final String DELETED = "Check the spelling. It may also have been deleted.";
-    private static final String CLOSED = "It has probably been closed. A client that connects again gets another name.";
+    private static final String CLOSED = "It has probably been closed. A client that reconnects gets a new name.";
 
     /** By the first segment of the path in the control API. */
     private static final Map<String, Kind> KINDS = Map.of(

@@ -14,7 +14,7 @@ public final class NoAccessException extends RuntimeException {
     /** Throws unless the user has the tag. */
     public static void unless(SignedInUser user, Tag tag) {
         if (!user.has(tag)) {
-            throw new NoAccessException("It takes the tag " + tag.word() + "; " + user.name() + " has "
+            throw new NoAccessException("This requires the tag " + tag.word() + "; " + user.name() + " has "
                     + (user.tags().isEmpty() ? "none" : String.join(", ", user.tags())) + ".");
         }
     }

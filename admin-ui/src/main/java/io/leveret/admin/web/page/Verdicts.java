@@ -36,13 +36,13 @@ public final class Verdicts {
             case LEADER_BROKEN -> "a broken leader";
             case NO_MAJORITY -> "stopped, because the cluster has no majority";
             case LEADER_PAUSED -> "a leader on a paused node";
-            case TOO_FEW_IN_SYNC -> "too few copies in sync, so publishes are nacked";
+            case TOO_FEW_IN_SYNC -> "too few in-sync replicas, so publishes are nacked";
             case ALARM -> "stopped taking publishes, because of an alarm";
             case MIRRORS_AWAY -> "no working mirror";
             case NOT_SYNCHRONISED -> "no synchronised mirror";
             case SYNCING -> "no mirror in sync yet";
             case NO_SPARE_NODE -> "a mirror in sync, but the loss of one more node would pause the cluster";
-            case NO_SPARE_COPY -> "a mirror in sync, but with one copy less publishes would be nacked";
+            case NO_SPARE_COPY -> "a mirror in sync, but with one replica less publishes would be nacked";
             case NO_POLICY -> "no mirroring policy";
             case NO_MIRROR -> "settings for mirroring that give no mirror";
             case ONE_NODE -> "no second node for a mirror";

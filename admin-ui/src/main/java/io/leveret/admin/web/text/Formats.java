@@ -7,7 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Formats numbers, sizes and times for the pages. An unknown value is a dash, never 0. */
+/** Formats numbers, sizes and times for the management UI. An unknown value is a dash, never 0. */
 public final class Formats {
     public static final String UNKNOWN = "–";
     /** The name of the default exchange in paths, because its real name is empty. */

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * Puts the reason of a refusal into words. Nodes give RabbitMQ's reasons, with Erlang terms, because scripts compare
- * them. Only the pages translate them. Pure.
+ * them. Only the management UI translates them. Pure.
  */
 public final class RefusalTexts {
     /** Applied in this order. A rule for a code matches only where a code stands, so that names stay as they are. */

@@ -113,7 +113,7 @@ class FormsTest extends AdminTest {
         NODE.on("DELETE /exchanges/%2F/shop", request -> FakeNode.empty(204));
 
         assertThat(send("/exchange/delete", "in=/&name=shop&seen=0"))
-                .contains("more bindings meanwhile", "eu.#", "Delete exchange and 1 binding");
+                .contains("added in the meantime", "eu.#", "Delete exchange and 1 binding");
         assertThat(NODE.changes()).isEmpty();
         assertThat(send("/exchange/delete", "in=/&name=shop&seen=1")).contains("is deleted, with 1 binding.");
     }

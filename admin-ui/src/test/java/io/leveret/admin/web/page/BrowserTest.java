@@ -79,7 +79,7 @@ class BrowserTest extends AdminTest {
     void aPolicyIsAddedWithOneClickAPreviewAndAConfirmation() {
         browser.findElement(By.linkText("Admin")).click();
         await().until(ExpectedConditions.titleIs("Policies · Leveret"));
-        button("Two copies").click();
+        button("Two replicas").click();
         await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=ha-mode]")));
         browser.findElement(By.id("e-name")).sendKeys("two-copies");
         browser.findElement(By.id("e-pat")).sendKeys("^orders");
@@ -130,12 +130,12 @@ class BrowserTest extends AdminTest {
         new Select(browser.findElement(By.id("v-o"))).selectByValue("v1");
         new Select(browser.findElement(By.id("v-l"))).selectByVisibleText("max-queues");
         browser.findElement(By.id("v-v")).sendKeys("many");
-        button("Set limit of virtual host").click();
+        button("Set virtual host limit").click();
         // The browser refuses a value that is not a number, so nothing was sent.
         assertThat(browser.findElements(By.cssSelector("#v-v:invalid"))).hasSize(1);
         browser.findElement(By.id("v-v")).clear();
         browser.findElement(By.id("v-v")).sendKeys("12");
-        button("Set limit of virtual host").click();
+        button("Set virtual host limit").click();
         done("The limit max-queues of virtual host v1 is 12.");
         picture("limits-set");
         browser.findElement(By.xpath("//*[@id='vhost-limits']//tr[contains(., 'max-queues')]//button"))

@@ -94,7 +94,7 @@ class PagesTest extends WithoutBrowserTest {
                         "do",
                         "save"));
         assertThat(answer.statusCode()).isEqualTo(403);
-        assertThat(answer.body()).contains("It takes the tag policymaker");
+        assertThat(answer.body()).contains("This requires the tag policymaker");
         assertThat(get("/users").statusCode()).isEqualTo(403);
         assertThat(NODE.changes())
                 .filteredOn(change -> change.method().equals("PUT"))
