@@ -3,6 +3,8 @@ package io.leveret.system.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
+import io.leveret.system.harness.Schedule;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -32,9 +34,10 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>A build tries some of the wrong values at each place. The profile "tools" tries all.
  */
-@Order(2)
 @Tag("ci")
 @Tag("tools")
+@OnSharedCluster
+@Order(Schedule.LATE)
 class HostileInputIT {
     private static final int STRIDE = Integer.getInteger("hostile.stride", 7);
     private static final JsonMapper JSON = new JsonMapper();

@@ -16,20 +16,19 @@ import com.rabbitmq.http.client.domain.QueryParameters;
 import com.rabbitmq.http.client.domain.QueueInfo;
 import com.rabbitmq.http.client.domain.UserPermissions;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What monitoring tools read from the HTTP API, and RabbitMQ's HTTP client for Java, unchanged. */
-@Order(1)
-@Tag("ci")
 @Tag("tools")
+@OnSharedCluster
 class HttpToolsIT {
     private static final String QUEUE = "watched";
 
@@ -108,6 +107,7 @@ class HttpToolsIT {
     }
 
     @Test
+    @Tag("ci")
     void nagiosChecksTheCluster() throws Exception {
         for (String name : List.of("aliveness", "overview", "objects", "connections")) {
             Nagios.check(cluster, Nagios.OK, name);

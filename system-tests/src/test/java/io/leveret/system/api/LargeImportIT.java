@@ -30,8 +30,7 @@ class LargeImportIT {
                                         + "','destination_type':'queue','routing_key':'customer." + i
                                         + ".order.#','arguments':{}}")
                         + "}";
-        try (Cluster cluster =
-                Cluster.start("import", 3, Map.of("LEVERET_JAVA_OPTS", "-Xmx640m -XX:TieredStopAtLevel=1"))) {
+        try (Cluster cluster = Cluster.start("import", 3, Map.of("LEVERET_JAVA_OPTS", "-Xmx640m"))) {
             cluster.policy("ha", "^q", "{\"ha-mode\":\"all\"}");
             FutureTask<Cluster.Answer> answer = new FutureTask<>(() -> cluster.request(
                     cluster.adminUrl() + "/api/definitions?report=true", "POST", file, Duration.ofMinutes(5)));

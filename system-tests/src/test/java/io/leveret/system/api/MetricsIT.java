@@ -7,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.Requirement;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,13 +21,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Prometheus gets from real nodes and the admin, and the rules and the dashboard that read it. */
-@Order(1)
 @Tag("ci")
+@OnSharedCluster
 class MetricsIT {
     private static final String PROMTOOL = "/usr/bin/promtool";
     private static final Path RULES = Cluster.HOME.resolve("deploy/prometheus/alerts.yml");

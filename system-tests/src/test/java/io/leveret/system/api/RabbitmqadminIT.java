@@ -3,20 +3,20 @@ package io.leveret.system.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.Requirement;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** RabbitMQ's own script, as Debian has it, against the admin. */
-@Order(1)
 @Tag("ci")
 @Tag("tools")
+@OnSharedCluster
 class RabbitmqadminIT {
     private static final String SCRIPT = "/usr/bin/rabbitmqadmin";
 

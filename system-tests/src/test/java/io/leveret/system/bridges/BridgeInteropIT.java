@@ -8,6 +8,7 @@ import com.rabbitmq.client.Connection;
 import io.leveret.system.bridges.Passage.End;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.RabbitMqCluster;
 import io.leveret.system.harness.Requirement;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -29,9 +29,9 @@ import tools.jackson.databind.JsonNode;
  * of an exchange and of a queue, and by the same of RabbitMQ. Nodes of both are killed meanwhile. {@code
  * -Dbridge.messages=100000} sends so many on each way.
  */
-@Order(1)
 @Tag("ci")
 @Tag("rabbitmq")
+@OnSharedCluster
 class BridgeInteropIT {
     private static final int MESSAGES = Integer.getInteger("bridge.messages", 5_000);
     private static final Duration PATIENCE = Duration.ofMinutes(2).plusMillis(10L * MESSAGES);

@@ -8,6 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.RabbitMqCluster;
 import io.leveret.system.harness.Requirement;
 import io.leveret.system.workload.History;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -30,9 +30,9 @@ import tools.jackson.databind.JsonNode;
  * A RabbitMQ broker moves to Leveret while its clients work: first the consumer, then the publisher, then a backlog. Nodes
  * of both sides are killed in the middle. {@code -Dmigration.messages=500000} sets the length of the backlog.
  */
-@Order(1)
 @Tag("ci")
 @Tag("rabbitmq")
+@OnSharedCluster
 class MigrationIT {
     private static final int MESSAGES = Integer.getInteger("migration.messages", 5_000);
     private static final Duration PATIENCE = Duration.ofMinutes(2).plusMillis(5L * MESSAGES);

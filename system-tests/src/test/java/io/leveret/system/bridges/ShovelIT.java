@@ -8,6 +8,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,12 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A shovel goes on when the node that runs it is killed. It publishes over a socket, as to another cluster. */
-@Order(1)
+@OnSharedCluster
 class ShovelIT {
     private static final int MESSAGES = 10_000;
     private static final String FROM = "shovel.from";

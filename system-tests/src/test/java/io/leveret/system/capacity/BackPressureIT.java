@@ -36,7 +36,7 @@ class BackPressureIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = Cluster.start("pressure", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx192m"));
+        cluster = Cluster.startWithoutAdmin("pressure", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx192m"));
     }
 
     @AfterAll

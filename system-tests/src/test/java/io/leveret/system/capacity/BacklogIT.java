@@ -34,7 +34,7 @@ class BacklogIT {
 
     @Test
     void aBacklogLargerThanTheHeapSurvivesAKillInOrder() throws Exception {
-        try (Cluster cluster = Cluster.start("backlog", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx" + HEAP))) {
+        try (Cluster cluster = Cluster.startWithoutAdmin("backlog", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx" + HEAP))) {
             long filling = System.nanoTime();
             fill(cluster);
             System.out.printf("filled %,d messages at %,.0f/s%n", MESSAGES, rate(filling));

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A short benchmark: what a message costs three nodes, in units of {@link ReferenceWork}. It writes {@code target/cost.txt}, which
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 @Tag("load")
+@Isolated
 class CostIT {
     private static final int MESSAGES = 40_000;
     private static final int WARM_UP_ROUNDS = 3;
@@ -48,9 +50,12 @@ class CostIT {
         }
         StringBuilder report = new StringBuilder(
                 "| Queue | CPU per message, in reference units | landed | change |\n|---|---|---|---|\n");
-        try (Cluster cluster =
-                Cluster.start("cost", 3, Map.of("LEVERET_JAVA_OPTS", "-Xmx512m", "LEVERET_EVENT_LOOPS", "1"))) {
-            cluster.policy("all", "^mirrored$", "{\"ha-mode\":\"all\"}");
+        try (Cluster cluster = Cluster.startWithoutAdmin(
+                "cost",
+                3,
+                Map.of("LEVERET_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=4", "LEVERET_EVENT_LOOPS", "1"))) {
+            Cluster.Output policy = cluster.ctl(1, "set_policy", "all", "^mirrored$", "{\"ha-mode\":\"all\"}");
+            assertThat(policy.code()).as(policy.err()).isZero();
             for (String queue : List.of("mirrored", "plain")) {
                 double cost = cost(cluster, queue, queue.equals("mirrored") ? 2 : 1);
                 double before = Double.parseDouble(landed.getProperty(queue));

@@ -10,6 +10,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,8 +29,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Reaches the limits and alarms of a cluster, checks RabbitMQ's error messages, and checks the recovery. */
 @Timeout(300)
-@Order(1)
 @Tag("ci")
+@OnSharedCluster
 class LimitsIT {
     private static final String UNBLOCKED = "unblocked";
     private static final int HEARTBEAT_SECONDS = 5;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.system.harness.Balancer;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Pause;
 import io.leveret.system.harness.Requirement;
+import io.leveret.system.harness.Schedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +39,7 @@ import tools.jackson.databind.JsonNode;
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 @Tag("long")
 @Tag("applications")
+@Order(Schedule.EARLY)
 class ApplicationsIT {
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("applications.minutes", 10));
     private static final List<String> NAMES =
@@ -122,10 +126,7 @@ class ApplicationsIT {
         long start = System.nanoTime();
         for (int turn = 0; System.nanoTime() - start < DURATION.toNanos(); turn++) {
             awaitWhole(cluster);
-            Awaitility.await()
-                    .pollDelay(CALM_SECONDS, TimeUnit.SECONDS)
-                    .atMost(PATIENCE)
-                    .until(() -> true);
+            Pause.millis(1_000L * CALM_SECONDS);
             int node = turn % NODES + 1;
             boolean isKilled = turn % 2 == 1;
             System.out.printf(

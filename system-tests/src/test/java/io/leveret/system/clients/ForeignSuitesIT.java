@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Requirement;
+import io.leveret.system.harness.Schedule;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,6 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 @Tag("suites")
+@Order(Schedule.LATE)
+@ResourceLock(Schedule.DEFAULT_PORTS)
 class ForeignSuitesIT {
     private static final Path EXPECTED = Path.of("src/test/resources/foreign-suites.txt");
     private static final int PORT = 5672;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Balancer;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
  * with confirms, provokes errors, and loses its node to {@code kill -9}. On another node it must find all confirmed
  * messages.
  */
-@Order(1)
 @Tag("ci")
 @Tag("clients")
+@OnSharedCluster
 class InteropIT {
     private static final Path CLIENTS = Path.of("src/test/clients");
     private static final String PYTHON = "/usr/bin/python3";

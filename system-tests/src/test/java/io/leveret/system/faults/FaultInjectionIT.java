@@ -6,6 +6,7 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.RabbitMqCluster;
 import io.leveret.system.harness.Requirement;
+import io.leveret.system.harness.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Breaks a cluster under load, one {@link Fault} after the other, and checks what it promised: no confirmed message is
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 @Tag("faults")
+@Order(Schedule.EARLY)
+@ResourceLock(Schedule.LAB)
 class FaultInjectionIT {
     private static final long SEED = Long.getLong("faults.seed", 1);
     private static final Path PICTURES = BrokerCluster.HOME.resolve("system-tests/target/faults");

@@ -6,6 +6,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
+import io.leveret.system.harness.Pause;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.Workload;
 import java.time.Duration;
@@ -117,7 +118,7 @@ final class Round {
     }
 
     private static void calm() {
-        Awaitility.await().pollDelay(CALM_MILLIS, TimeUnit.MILLISECONDS).until(() -> true);
+        Pause.millis(CALM_MILLIS);
     }
 
     private void policies() throws Exception {

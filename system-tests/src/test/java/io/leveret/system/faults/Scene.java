@@ -2,6 +2,7 @@ package io.leveret.system.faults;
 
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
+import io.leveret.system.harness.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,10 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 
 /** A cluster while a {@link Fault} strikes it. It writes down what was done, and when. One thread. */
 final class Scene {
@@ -94,11 +93,7 @@ final class Scene {
 
     /** Lets the state last for some time. */
     void last(double fromSeconds, double toSeconds) {
-        long millis = (long) (1000 * (fromSeconds + random.nextDouble() * (toSeconds - fromSeconds)));
-        Awaitility.await()
-                .pollDelay(millis, TimeUnit.MILLISECONDS)
-                .atMost(2 * millis + 60_000, TimeUnit.MILLISECONDS)
-                .until(() -> true);
+        Pause.millis((long) (1000 * (fromSeconds + random.nextDouble() * (toSeconds - fromSeconds))));
     }
 
     void kill(int node) throws Exception {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
@@ -30,6 +29,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class Cluster extends BrokerCluster {
     private static final String LOOPBACK = "127.0.0.1";
+    private static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1";
     private static final Duration USABLE_WITHIN = Duration.ofSeconds(300);
     public static final String SECRET = "a secret of the system tests";
     /** A setting for the AMQP port of the first node, for clients that use no other. All other ports are free ones. */
@@ -39,6 +39,7 @@ public final class Cluster extends BrokerCluster {
     public static final String FIRST_NAME = "LEVERET_NODE_NAME";
 
     private static @Nullable Cluster shared;
+    private static @Nullable Thread sharing;
 
     private final Path secret;
     private final List<Ports> nodes = new ArrayList<>();
@@ -48,6 +49,8 @@ public final class Cluster extends BrokerCluster {
     private Path programs = HOME;
     /** The first nodes, which start together. */
     private int founders;
+
+    private boolean hasAdmin = true;
 
     private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls, int metrics) {}
 
@@ -72,11 +75,14 @@ public final class Cluster extends BrokerCluster {
     }
 
     /**
-     * Returns a cluster of three nodes with default settings, all of them running, without policies and queues in the
-     * vhost "/". Test classes share it, because the start of a cluster takes long. It ends when a test starts another
-     * cluster, or with the JVM.
+     * Returns a cluster of three nodes with default settings, all of them running, with nothing declared in the vhost
+     * "/". The classes {@link OnSharedCluster} use it in turn, because the start of a cluster takes long.
      */
     public static synchronized Cluster shared() throws Exception {
+        if (sharing == null) {
+            sharing = Thread.currentThread();
+        }
+        assertThat(Thread.currentThread()).as("the class is @OnSharedCluster").isSameAs(sharing);
         if (shared == null) {
             Cluster started = start("shared", 3);
             Runtime.getRuntime().addShutdownHook(new Thread(started::destroy, "end of the shared cluster"));
@@ -84,6 +90,7 @@ public final class Cluster extends BrokerCluster {
         } else {
             shared.startTheDead();
             shared.deleteEach("/api/policies/%2F");
+            shared.deleteEach("/api/exchanges/%2F");
             shared.deleteEach("/api/queues/%2F");
         }
         return shared;
@@ -91,8 +98,11 @@ public final class Cluster extends BrokerCluster {
 
     private void deleteEach(String list) throws Exception {
         for (JsonNode each : get(list)) {
-            String path = list + "/" + URLEncoder.encode(each.path("name").asString(), StandardCharsets.UTF_8);
-            assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
+            String name = each.path("name").asString();
+            if (!list.contains("exchanges") || !(name.isEmpty() || name.startsWith("amq."))) {
+                String path = list + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+                assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
+            }
         }
     }
 
@@ -121,6 +131,14 @@ public final class Cluster extends BrokerCluster {
         return started(new Cluster(name, count, settings, lab));
     }
 
+    /** As {@link #start}, for a test that needs no HTTP API. The admin takes as long to start as two nodes. */
+    public static Cluster startWithoutAdmin(String name, int count, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, count, settings, null);
+        cluster.hasAdmin = false;
+        return started(cluster);
+    }
+
     /** As {@link #start}, with ports for further nodes. These join when they are launched. */
     public static Cluster startWithSpares(String name, int count, int spares, Map<String, String> settings)
             throws IOException, InterruptedException {
@@ -132,7 +150,6 @@ public final class Cluster extends BrokerCluster {
     /** Nodes in the lab that the caller launches. There is no admin, and the data is in plain folders. */
     public static Cluster unstarted(String name, int count, Map<String, String> settings, Lab lab)
             throws IOException, InterruptedException {
-        endShared();
         return new Cluster(name, count, settings, lab);
     }
 
@@ -149,23 +166,25 @@ public final class Cluster extends BrokerCluster {
     }
 
     private static Cluster started(Cluster cluster) throws IOException, InterruptedException {
-        // Two clusters at a time would slow each other down.
-        endShared();
         int count = cluster.founders;
         Lab lab = cluster.lab;
         boolean isUsable = false;
         try {
+            if (cluster.hasAdmin) {
+                cluster.launchAdmin(IntStream.rangeClosed(1, cluster.nodes.size()));
+            }
             for (int i = 1; i <= count; i++) {
                 if (lab != null) {
                     lab.mountDisk(Files.createDirectories(cluster.data(i)));
                 }
                 cluster.launch(i);
             }
-            cluster.launchAdmin(IntStream.rangeClosed(1, cluster.nodes.size()));
             for (int i = 1; i <= count; i++) {
                 cluster.awaitUsable(i);
             }
-            cluster.awaitReady("admin", LOOPBACK, cluster.adminPort);
+            if (cluster.hasAdmin) {
+                cluster.awaitReady("admin", LOOPBACK, cluster.adminPort);
+            }
             isUsable = true;
             return cluster;
         } finally {
@@ -242,9 +261,9 @@ public final class Cluster extends BrokerCluster {
         assertThat(isRunning(node)).as("rabbit%d runs already", node).isFalse();
         Ports own = nodes.get(node - 1);
         Map<String, String> environment = new HashMap<>(settings);
-        // The second compiler takes half of the time of a start, which does not pay off in a node that lives for
-        // minutes.
-        environment.putIfAbsent("LEVERET_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
+        // C2 takes half of the time of a start, which does not pay off in a node that lives for minutes. Of two equal
+        // options the later one counts, so a test can change each.
+        environment.merge("LEVERET_JAVA_OPTS", JAVA_OPTIONS, (given, usual) -> usual + " " + given);
         // As on a larger machine, where messages pass from loop to loop.
         environment.putIfAbsent("LEVERET_EVENT_LOOPS", "2");
         // As long as clients here wait. When a busy machine elects for longer, refusing and cancelling would be no
@@ -258,7 +277,7 @@ public final class Cluster extends BrokerCluster {
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
             environment.put("LEVERET_TLS_PORT", String.valueOf(own.tls()));
         }
-        environment.put("LEVERET_JAR", programs.equals(HOME) ? NodeProgram.jar() : jar(programs, "node-service"));
+        environment.put("LEVERET_JAR", Programs.node(programs));
         if (lab != null) {
             environment.put("LEVERET_CLUSTER_INTERFACE", host(node));
             environment.put("LEVERET_GUEST_REMOTE", "true");
@@ -284,7 +303,7 @@ public final class Cluster extends BrokerCluster {
                         ",",
                         asked.mapToObj(node -> host(node) + ":" + controlPort(node))
                                 .toList()));
-        environment.put("LEVERET_JAR", jar(programs, "admin-ui"));
+        environment.put("LEVERET_JAR", Programs.admin(programs));
         run("admin", List.of(), "bin/run-admin", environment);
     }
 
@@ -322,7 +341,7 @@ public final class Cluster extends BrokerCluster {
                 name(1) + "=" + LOOPBACK + ":" + ports[0] + ":" + ports[1] + ":" + ports[2] + ":" + ports[3]);
         environment.put("LEVERET_AMQP_PORT", String.valueOf(ports[4]));
         environment.put("LEVERET_METRICS_PORT", "none");
-        environment.put("LEVERET_JAR", jar("node-service"));
+        environment.put("LEVERET_JAR", Programs.node(HOME));
         environment.putAll(wrong);
         run("extra", List.of(), "bin/run-node", environment);
         Process process = process("extra");
@@ -423,21 +442,5 @@ public final class Cluster extends BrokerCluster {
                 .as("%s ends", command)
                 .isTrue();
         return new Output(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));
-    }
-
-    /** The packaged program of a module. */
-    static String jar(String module) {
-        return jar(HOME, module);
-    }
-
-    private static String jar(Path checkout, String module) {
-        try (var files = Files.list(checkout.resolve(module).resolve("target"))) {
-            return files.map(Path::toString)
-                    .filter(each -> each.contains("/" + module + "-") && each.endsWith(".jar"))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalStateException(module + " is not packaged: run mvn package"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

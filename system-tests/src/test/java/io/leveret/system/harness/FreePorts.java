@@ -5,13 +5,17 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Free ports of this machine. */
 public final class FreePorts {
-    private static final int PORTS_FROM = 10_000;
-    /** The first port of outgoing connections, from {@code net.ipv4.ip_local_port_range}. */
-    private static final int PORTS_UNTIL = 32_768;
+    /** The range lies between the default ports of Leveret, which {@code bin/leveret} takes. */
+    private static final int PORTS_FROM = 16_000;
+
+    private static final int PORTS_UNTIL = 25_000;
+    /** The port of a killed node is free, but its test still needs it. */
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private FreePorts() {}
 
@@ -23,7 +27,7 @@ public final class FreePorts {
         Set<Integer> ports = new LinkedHashSet<>();
         while (ports.size() < count) {
             int port = ThreadLocalRandom.current().nextInt(PORTS_FROM, PORTS_UNTIL);
-            if (isFree(port)) {
+            if (GIVEN.add(port) && isFree(port)) {
                 ports.add(port);
             }
         }

@@ -12,5 +12,7 @@ public final class Patience implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
+        // Otherwise a thread of one test could fail the other test that runs at the time.
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** A release that CHANGELOG.md names. */
@@ -33,42 +32,10 @@ public record Release(String version, String commit) {
         return all;
     }
 
-    /** The files of the commit with their packaged programs. They are built once, and stay until {@code mvn clean}. */
+    /** The files of the commit with their packaged programs. They are built once, and cached outside the checkout. */
     public Path build() throws IOException, InterruptedException {
-        Path home = Files.createDirectories(BrokerCluster.HOME.resolve("system-tests/target/releases/" + commit));
-        Path built = home.resolve("built");
-        if (!Files.exists(built)) {
-            String archive = home.resolve("sources.tar").toString();
-            run(home, "git", "-C", BrokerCluster.HOME.toString(), "archive", "--output", archive, commit);
-            run(home, "tar", "-xf", archive);
-            run(
-                    home,
-                    "mvn",
-                    "-B",
-                    "-Pquick",
-                    "-Dmaven.test.skip",
-                    "-pl",
-                    "node-service,admin-ui,leveretctl",
-                    "-am",
-                    "package");
-            Files.createFile(built);
-        }
-        return home;
-    }
-
-    private static void run(Path home, String... command) throws IOException, InterruptedException {
-        Path log = home.resolve("build.log");
-        Process process = new ProcessBuilder(command)
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(15, TimeUnit.MINUTES) && process.exitValue() == 0)
-                    .as("%s succeeds, see %s", String.join(" ", command), log)
-                    .isTrue();
-        } finally {
-            process.destroyForcibly();
-        }
+        Path script = BrokerCluster.HOME.resolve("system-tests/src/test/build-release");
+        List<String> lines = Lab.run(script.toString(), commit).lines().toList();
+        return Path.of(lines.get(lines.size() - 1));
     }
 }

@@ -40,7 +40,7 @@ class BackupIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = Cluster.start("backup", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx640m -XX:TieredStopAtLevel=1"));
+        cluster = Cluster.startWithoutAdmin("backup", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx640m"));
     }
 
     @AfterAll

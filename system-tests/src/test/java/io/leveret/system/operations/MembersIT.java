@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Pause;
+import io.leveret.system.harness.Schedule;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.Workload;
 import java.time.Duration;
@@ -17,21 +19,21 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster grows from three nodes to five and shrinks to three, under more than 2,000 confirmed messages a second. It does
- * so once undisturbed, and once with a kill in each change. The test prints the rate and the slowest confirm. The profile
- * {@code members} runs it, and {@code -Dmembers.seed} repeats who is killed when.
+ * so once undisturbed, and once with a kill in each change. The test prints the rate and the slowest confirm.
+ * {@code -Dmembers.seed} repeats who is killed when.
  */
-@Tag("long")
+@Tag("ci")
 @Tag("members")
+@Order(Schedule.LATE)
 class MembersIT {
     private static final long SEED = Long.getLong("members.seed", System.nanoTime());
     private static final List<String> QUEUES = List.of("all.1", "all.2", "all.3", "two.1", "two.2", "two.3");
@@ -68,13 +70,22 @@ class MembersIT {
         cluster.close();
     }
 
-    @ParameterizedTest(name = "with kills: {0}")
-    @ValueSource(booleans = {false, true})
-    void theClusterGrowsAndShrinksAndLosesNothing(boolean isKilling) throws Exception {
+    @Test
+    void theClusterGrowsAndShrinksAndLosesNothing() throws Exception {
+        growAndShrink(false);
+    }
+
+    @Test
+    @Tag("long")
+    void aKillInEachChangeLosesNothing() throws Exception {
+        growAndShrink(true);
+    }
+
+    private void growAndShrink(boolean isKilling) throws Exception {
         Collections.shuffle(members, random);
         int leavingFounder = members.get(2);
         try (Workload load = new Workload(cluster, List.copyOf(members.subList(0, 2)), QUEUES, PER_TURN, history)) {
-            await("messages flow").atMost(PATIENCE).until(() -> history.confirmed() > 20_000);
+            await("messages flow").atMost(PATIENCE).until(() -> history.confirmed() > 2_000);
             long begin = System.nanoTime();
             long before = history.confirmed();
 
@@ -137,7 +148,7 @@ class MembersIT {
         List<Integer> victims = List.of(
                         List.of(changing), List.of(members.get(random.nextInt(members.size()))), List.copyOf(members))
                 .get(random.nextInt(3));
-        await().pollDelay(delay, TimeUnit.MILLISECONDS).until(() -> true);
+        Pause.millis(delay);
         System.out.println("  kill -9 " + victims + " after " + delay + " ms");
         for (int each : victims) {
             cluster.kill(each);

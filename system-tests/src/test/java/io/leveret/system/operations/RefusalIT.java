@@ -3,19 +3,19 @@ package io.leveret.system.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that cannot start logs the reason in one line. A running node does not reveal its secret. */
-@Order(1)
 @Tag("ci")
+@OnSharedCluster
 class RefusalIT {
     private static Cluster cluster;
 

@@ -1,11 +1,11 @@
 package io.leveret.system.operator;
 
+import io.leveret.system.harness.Pause;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The kill or partition that comes on top of an {@link OperatorFault}. It begins some time after one of the operator's steps,
@@ -50,7 +50,7 @@ final class Mishap {
 
     private boolean happen() throws Exception {
         stepsLeft.await();
-        TimeUnit.MILLISECONDS.sleep(delayMillis);
+        Pause.millis(delayMillis);
         // The operator may have stopped the target. Some node always runs.
         List<Integer> struck = isPartition || targets.stream().anyMatch(machines::isRunning)
                 ? targets
@@ -62,7 +62,7 @@ final class Mishap {
                 machines.crash(node);
             }
         }
-        TimeUnit.MILLISECONDS.sleep(lastsMillis);
+        Pause.millis(lastsMillis);
         for (int node : struck) {
             if (isPartition) {
                 machines.reconnect(node);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
+import io.leveret.system.harness.Schedule;
 import io.leveret.system.operator.Machines.Formation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Strikes a cluster under load with one {@link OperatorFault} after the other, each with a kill or a partition on top. No
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.TestFactory;
  */
 @Tag("ci")
 @Tag("operator")
+@Order(Schedule.EARLY)
+@ResourceLock(Schedule.LAB)
 class OperatorFaultsIT {
     private static final long SEED = Long.getLong("operator.seed", 1);
     private static final int ROUNDS = Integer.getInteger("operator.rounds", 3);

@@ -20,6 +20,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import tools.jackson.databind.JsonNode;
 
 /** One {@link OperatorFault} under load, and the checks after it. It leaves the cluster empty if all is good. One thread. */
@@ -67,7 +69,7 @@ final class OperatorRound {
             machines.says("all messages have come");
             compareDefinitions();
             clear();
-        } catch (AssertionError | IOException e) {
+        } catch (AssertionError | ConditionTimeoutException | TerminalFailureException | IOException e) {
             problems.add(e instanceof IOException ? e.toString() : String.valueOf(e.getMessage()));
             keepStatus();
         } finally {

@@ -3,6 +3,7 @@ package io.leveret.system.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Pause;
 import io.leveret.system.operator.ClusterWatch.Excuse;
 import io.leveret.system.operator.RoundQueues.Kind;
 import io.leveret.system.workload.History;
@@ -18,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 
 /** A cluster while an {@link OperatorFault} strikes it: the steps that the operator can take. One thread. */
@@ -109,40 +110,41 @@ final class OperatorScene {
         mishap.step();
     }
 
-    void last(double fromSeconds, double toSeconds) throws InterruptedException {
+    void last(double fromSeconds, double toSeconds) {
         step();
-        TimeUnit.MILLISECONDS.sleep((long) (1000 * random.nextDouble(fromSeconds, toSeconds)));
+        Pause.millis((long) (1000 * random.nextDouble(fromSeconds, toSeconds)));
     }
 
     /**
      * Waits for the condition. One that fails, or whose node does not answer, is tried again.
-     *
-     * @throws AssertionError when that takes too long, or a node has ended by itself
+     * The wait fails when it takes too long, or a node has ended by itself.
      */
-    void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        List<Integer> ended = List.of();
-        while (true) {
-            String obstacle = "";
-            try {
-                if (condition.call()) {
-                    return;
-                }
-            } catch (IOException | AssertionError e) {
-                obstacle = ": " + e;
+    void await(String what, Callable<Boolean> condition) {
+        List<Integer> ended = new ArrayList<>();
+        Awaitility.await(what)
+                .atMost(PATIENCE)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(LOOK_MILLIS))
+                .failFast(() -> checkAlive(ended))
+                .untilAsserted(() -> {
+                    try {
+                        assertThat(condition.call()).as(what).isTrue();
+                    } catch (IOException e) {
+                        throw new AssertionError(e);
+                    }
+                });
+    }
+
+    /** @param ended the nodes that had ended at the last call: the condition has had one look, and may have expected that */
+    private void checkAlive(List<Integer> ended) throws IOException {
+        for (int node : ended) {
+            if (machines.hasEndedByItself(node)) {
+                throw new AssertionError("ended by itself: rabbit" + node + "\n" + machines.lastWords(node));
             }
-            // The condition has had one look at these, and may have expected their end.
-            for (int node : ended) {
-                if (machines.hasEndedByItself(node)) {
-                    throw new AssertionError("ended by itself: rabbit" + node + "\n" + machines.lastWords(node));
-                }
-            }
-            ended = Machines.NODES.stream().filter(machines::hasEndedByItself).toList();
-            if (System.nanoTime() > end) {
-                throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + obstacle);
-            }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
+        ended.clear();
+        Machines.NODES.stream().filter(machines::hasEndedByItself).forEach(ended::add);
     }
 
     /** Runs leveretctl, and returns whether it has succeeded. */

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Schedule;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code docker-compose.yml} with a real Docker engine. {@link ContainersIT} has the tests that take longer. */
 @Tag("ci")
 @Tag("containers")
+@Order(Schedule.LATE)
 class ComposeIT {
     private static final String NETWORK = "leveret_cluster";
     private static final int NODES_AND_ADMIN = 4;

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Schedule;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 @Tag("long")
 @Tag("containers")
+@Order(Schedule.LATE)
 class ContainersIT {
     @AutoClose
     private static DockerEngine engine;

@@ -6,6 +6,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Schedule;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,16 +18,19 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Uses {@code bin/leveret}, the command line and its completion as a person does. It needs zsh and the fixed ports of
- * {@code bin/leveret}, so only the profile {@code scripts} runs it.
+ * {@code bin/leveret}.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("ci")
 @Tag("scripts")
+@Order(Schedule.LATE)
+@ResourceLock(Schedule.DEFAULT_PORTS)
 class ScriptsIT {
     private static final int FIRST_PORT = 5672;
     private static final String ODD_NAME = "odd $(echo name)";

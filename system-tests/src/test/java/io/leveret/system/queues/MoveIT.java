@@ -8,6 +8,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -20,6 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Moves a long mirrored queue while leaders move and nodes die. It needs enough messages to be under way at each fault. */
 @Tag("long")
+@OnSharedCluster
 class MoveIT {
     private static final int MESSAGES = Integer.getInteger("move.messages", 1_000_000);
     private static final int ROUND = 1_000;

@@ -10,6 +10,7 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -19,13 +20,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Queues without a policy have one copy. Every operation must work through every node. */
 @TestMethodOrder(MethodOrderer.MethodName.class)
-@Order(1)
+@OnSharedCluster
 class NormalModeIT {
     private static Cluster cluster;
 

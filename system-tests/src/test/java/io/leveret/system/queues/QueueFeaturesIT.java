@@ -9,6 +9,8 @@ import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
+import io.leveret.system.harness.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,9 +23,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.Test;
  * node 2.
  */
 @Tag("ci")
+@OnSharedCluster
+@Order(Schedule.EARLY)
 class QueueFeaturesIT {
     private static final int TTL_MILLIS = 30_000;
     private static final int EXPIRES_MILLIS = 32_000;
@@ -42,7 +46,7 @@ class QueueFeaturesIT {
      */
     private static final int BEFORE_THE_KILL_MILLIS = 20_000;
 
-    private static final int CONSUMER_TIMEOUT_SECONDS = 20;
+    private static final int CONSUMER_TIMEOUT_MILLIS = 2_000;
     private static final int LETTERS = 2_000;
     private static final List<String> MIRRORED =
             List.of("f.dead", "f.ttl", "f.max", "f.full", "f.priority", "f.single", "f.expires", "f.used");
@@ -61,19 +65,13 @@ class QueueFeaturesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = Cluster.start(
-                "features", 3, Map.of("LEVERET_CONSUMER_TIMEOUT_SECONDS", String.valueOf(CONSUMER_TIMEOUT_SECONDS)));
+        cluster = Cluster.shared();
         cluster.policy("ha", "^f\\\\.", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
     }
 
     @AfterEach
     void startStoppedNodes() throws Exception {
         cluster.startTheDead();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        cluster.close();
     }
 
     @Test
@@ -290,19 +288,19 @@ class QueueFeaturesIT {
                 Connection two = cluster.connect(2)) {
             Channel filling = one.createChannel();
             filling.confirmSelect();
-            fill(filling, "kept", Map.of(), 1);
+            fill(filling, "kept", Map.of("x-consumer-timeout", CONSUMER_TIMEOUT_MILLIS), 1);
             filling.waitForConfirmsOrDie(60_000);
             Channel channel = two.createChannel();
             CompletableFuture<ShutdownSignalException> closed = new CompletableFuture<>();
             channel.addShutdownListener(closed::complete);
             channel.basicConsume("kept", false, (tag, each) -> {}, tag -> {});
-            AMQP.Channel.Close reason = (AMQP.Channel.Close)
-                    closed.get(3 * CONSUMER_TIMEOUT_SECONDS, TimeUnit.SECONDS).getReason();
+            AMQP.Channel.Close reason =
+                    (AMQP.Channel.Close) closed.get(60, TimeUnit.SECONDS).getReason();
             assertThat(reason.getReplyText())
                     .isEqualTo(
                             "PRECONDITION_FAILED - delivery acknowledgement on channel 1 timed out. Timeout value used: "
-                                    + CONSUMER_TIMEOUT_SECONDS
-                                    + "000 ms. This timeout value can be configured, see consumers doc guide to learn more");
+                                    + CONSUMER_TIMEOUT_MILLIS
+                                    + " ms. This timeout value can be configured, see consumers doc guide to learn more");
             Awaitility.await()
                     .untilAsserted(
                             () -> assertThat(filling.messageCount("kept")).isEqualTo(1));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.FreePorts;
-import io.leveret.system.harness.NodeProgram;
 import io.leveret.system.harness.Preload;
+import io.leveret.system.harness.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -79,7 +79,7 @@ final class StandbyPair extends BrokerCluster {
                         + port(process, 2) + ":" + controlPort(process));
         environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort(process)));
         environment.put("LEVERET_METRICS_PORT", "none");
-        environment.put("LEVERET_JAR", NodeProgram.jar());
+        environment.put("LEVERET_JAR", Programs.node(HOME));
         environment.put("LD_PRELOAD", hangingDisk.toString());
         environment.put("HANGING_DISK", hangs(process).toString());
         run("rabbit" + process, List.of(HOME.resolve("bin/run-node").toString()), environment);

@@ -5,20 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Does an operator's chores with a real browser and a real cluster. The screenshots are in {@code target/screenshots}. */
-@Order(1)
 @Tag("ci")
 @Tag("browser")
+@OnSharedCluster
 class ActionPagesIT {
     private static Cluster cluster;
     private static Operator operator;

@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills two of three nodes, one after the other, and reads in a real browser what the pages say at each moment. */
-@Order(1)
 @Tag("long")
 @Tag("browser")
 @Tag("incident")
+@OnSharedCluster
 class IncidentPagesIT {
     private static final String MIRRORED = "/queues/%2F/incident.mirrored";
 

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
 import java.io.IOException;
 import java.util.Map;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors a queue through the page of policies, with a real browser and a real cluster. */
-@Order(1)
 @Tag("ci")
 @Tag("browser")
+@OnSharedCluster
 class PolicyPageIT {
     private static final String QUEUE = "ha.page";
 

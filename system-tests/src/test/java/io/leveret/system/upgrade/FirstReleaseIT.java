@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Release;
+import io.leveret.system.harness.Schedule;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a cluster from release 0.1.0, whose data the nodes convert. {@link UpgradeIT} starts from the last release. */
 @Tag("ci")
 @Tag("upgrade")
+@Order(Schedule.EARLY)
 class FirstReleaseIT {
     @Test
     void stoppedAndCrashedNodesOpenWholeAndAnswerAlike() throws Exception {

@@ -9,6 +9,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Release;
+import io.leveret.system.harness.Schedule;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.Workload;
 import java.nio.charset.StandardCharsets;
@@ -18,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a cluster from the last release to this checkout, node by node and under load. */
 @Tag("ci")
 @Tag("upgrade")
+@Order(Schedule.EARLY)
 class UpgradeIT {
     private static final Path PRESENT = BrokerCluster.HOME;
     private static final int NODES = 3;

@@ -10,6 +10,7 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,19 +26,20 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Queues, connections, policies and nodes come and go for hours. Whenever all queues are deleted, each node must need as
- * much memory, and as many threads, file handles and files, as at the first such moment. It is not a part of the build:
- *
- * <pre>mvn -Pquick verify -Dtest=none -Dit.test=ChurnSoak -Dsurefire.failIfNoSpecifiedTests=false \
- *     -Dfailsafe.failIfNoSpecifiedTests=false -Dchurn.minutes=120</pre>
+ * Queues, connections, policies and nodes come and go. Whenever all queues are deleted, each node must need as
+ * much memory, and as many threads, file handles and files, as at the first such moment. To run it for hours, use {@code
+ * -Dchurn.minutes=120 -Dchurn.round.seconds=600}.
  */
-class ChurnSoak {
-    private static final Duration TIME = Duration.ofMinutes(Long.getLong("churn.minutes", 120));
-    private static final Duration ROUND = Duration.ofSeconds(Long.getLong("churn.round.seconds", 600));
+@Tag("long")
+@Tag("load")
+class ChurnIT {
+    private static final Duration TIME = Duration.ofMinutes(Long.getLong("churn.minutes", 3));
+    private static final Duration ROUND = Duration.ofSeconds(Long.getLong("churn.round.seconds", 60));
     private static final long SEED = Long.getLong("churn.seed", 1);
     private static final int NODES = 3;
     private static final int CLIENTS = 4;
@@ -45,8 +47,8 @@ class ChurnSoak {
     /** The rest of a client after each connection. */
     private static final long REST_MILLIS = Long.getLong("churn.rest.millis", 1_000);
 
-    /** A policy stays for ten seconds, and every thirtieth change a node restarts. */
-    private static final int STEPS_PER_RESTART = 30;
+    /** A policy stays for ten seconds, and a node restarts in each round, or every five minutes. */
+    private static final int STEPS_PER_RESTART = (int) Math.max(2, Math.min(30, ROUND.toSeconds() / 10));
 
     private static final long MIB = 1 << 20;
     private static final long HEAP_GROWTH_MAX = 24 * MIB;
@@ -140,7 +142,7 @@ class ChurnSoak {
     private static void disturb(Cluster cluster, Random random, Instant end) throws Exception {
         for (int step = 0; Instant.now().isBefore(end); step++) {
             cluster.policy("churn", "^churn", POLICIES.get(random.nextInt(POLICIES.size())));
-            pause(Duration.ofSeconds(10));
+            Pause.millis(10_000);
             if (step % STEPS_PER_RESTART == STEPS_PER_RESTART / 2) {
                 int node = 2 + step / STEPS_PER_RESTART % 2;
                 if (random.nextBoolean()) {
@@ -148,14 +150,10 @@ class ChurnSoak {
                 } else {
                     cluster.stop(node);
                 }
-                pause(Duration.ofSeconds(random.nextInt(15)));
+                Pause.millis(1_000L * random.nextInt(15));
                 cluster.restart(node);
             }
         }
-    }
-
-    private static void pause(Duration time) {
-        await().pollDelay(time).atMost(time.plusSeconds(60)).until(() -> true);
     }
 
     private List<Need> measure(Cluster cluster) throws Exception {
@@ -166,7 +164,7 @@ class ChurnSoak {
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(deleteAll(cluster)).isZero());
             // Timers keep deleted objects in memory until they fire, which takes a minute at most.
-            pause(Duration.ofSeconds(70));
+            Pause.millis(70_000);
             List<Need> needs = new ArrayList<>();
             for (int node = 1; node <= NODES; node++) {
                 needs.add(Need.of(cluster, node));
@@ -200,7 +198,7 @@ class ChurnSoak {
             } finally {
                 work.readLock().unlock();
             }
-            pause(Duration.ofMillis(random.nextLong(2 * REST_MILLIS + 1)));
+            Pause.millis(random.nextLong(2 * REST_MILLIS + 1));
         }
     }
 
