@@ -227,7 +227,7 @@
       </build>
     </profile>
 
-    <!-- The tiers of tests. -->
+    <!-- The tiers of tests: docs/internals/testing.md. -->
     <profile><id>ci</id><properties><excludedGroups>long</excludedGroups></properties></profile>
     <profile><id>all</id><properties><excludedGroups/></properties></profile>
 

@@ -8,23 +8,6 @@
     <version>0.4.0-SNAPSHOT</version>
   </parent>
   <artifactId>system-tests</artifactId>
-  <properties>
-    <!-- The sizes for a short run. The comments of BacklogIT and SoakIT show how to run them for longer. -->
-    <backlog.messages>250000</backlog.messages>
-    <backlog.heap>192m</backlog.heap>
-    <soak.messages>20000</soak.messages>
-    <soak.heap>256m</soak.heap>
-    <!-- What FaultInjectionIT does in a build. docs/fault-injection.md shows how to do more. -->
-    <faults>KILL_LEADER,ISOLATE,FREEZE_LEADER</faults>
-    <faults.rounds>3</faults.rounds>
-    <standby.takeovers>3</standby.takeovers>
-    <migration.messages>5000</migration.messages>
-    <faults.seed>1</faults.seed>
-    <faults.brokers>LEVERET</faults.brokers>
-    <!-- How long ApplicationsIT restarts nodes, and which applications it runs. -->
-    <applications.minutes>10</applications.minutes>
-    <applications>celery,symfony,oslo,nestjs,spring,masstransit</applications>
-  </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
@@ -46,18 +29,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <backlog.messages>${backlog.messages}</backlog.messages>
-            <backlog.heap>${backlog.heap}</backlog.heap>
-            <soak.messages>${soak.messages}</soak.messages>
-            <soak.heap>${soak.heap}</soak.heap>
-            <faults>${faults}</faults>
-            <faults.rounds>${faults.rounds}</faults.rounds>
-            <standby.takeovers>${standby.takeovers}</standby.takeovers>
-            <migration.messages>${migration.messages}</migration.messages>
-            <faults.seed>${faults.seed}</faults.seed>
-            <faults.brokers>${faults.brokers}</faults.brokers>
-            <applications.minutes>${applications.minutes}</applications.minutes>
-            <applications>${applications}</applications>
             <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>
           </systemPropertyVariables>

@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Sends wrong names, queries and bodies to every route of the HTTP API. No answer may be a server error, and no process
  * may log an error. The routes come from the admin's table of rights, which its own tests keep complete.
  *
- * <p>A build tries some of the wrong values at each place. The profile "tools" tries all.
+ * <p>A build tries some of the wrong values at each place. {@code -Dhostile.stride=1} tries all.
  */
 @Tag("ci")
 @Tag("tools")

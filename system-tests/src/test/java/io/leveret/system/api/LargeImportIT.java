@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Imports 170,000 bindings into three nodes, and prints the time. The profile "tools" runs it. */
+/** Imports 170,000 bindings into three nodes, and prints the time. */
 @Tag("long")
 @Tag("tools")
 class LargeImportIT {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ansible's modules and the checks of Nagios that know a node only as rabbit@host. The profile "tools" runs it. */
+/** Ansible's modules and the checks of Nagios that know a node only as rabbit@host. */
 @Tag("long")
 @Tag("tools")
 class ProvisioningIT {

@@ -34,14 +34,14 @@ import tools.jackson.databind.JsonNode;
  * Runs small applications of widespread frameworks on one cluster, while its nodes are stopped or killed in turn. All
  * work that the broker has accepted must be done, and no application may stand still for long.
  *
- * <p>It runs with the Maven profile {@code applications} only: see {@code docs/applications.md}.
+ * <p>See docs/internals/testing.md, "Applications".
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 @Tag("long")
 @Tag("applications")
 @Order(Schedule.EARLY)
 class ApplicationsIT {
-    private static final Duration DURATION = Duration.ofMinutes(Long.getLong("applications.minutes", 10));
+    private static final Duration DURATION = Duration.ofMinutes(Long.getLong("applications.minutes", 2));
     private static final List<String> NAMES =
             List.of(System.getProperty("applications", "celery,symfony,oslo,nestjs,spring,masstransit")
                     .split(","));

@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the tests that client libraries bring along, unchanged, and compares what fails with the list in {@code
- * foreign-suites.txt}. They need port 5672 and many minutes, so only the Maven profile {@code suites} runs them:
- * CONTRIBUTING.md shows how.
+ * foreign-suites.txt}. Some of them connect to no other port than 5672.
  */
 @Tag("long")
 @Tag("suites")

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * lost, none comes back after its ack, repeated ones are marked, no queue gets stuck, and all nodes go on. Each node has
  * a network and a disk of its own.
  *
- * <p>A build runs three rounds. {@code docs/fault-injection.md} shows how to run more, and how to do the same to
+ * <p>A build runs three rounds. {@code docs/internals/testing.md} shows how to run more, and how to do the same to
  * RabbitMQ. What RabbitMQ does wrong is only told, and does not fail the test.
  */
 @Tag("ci")
@@ -76,7 +76,7 @@ class FaultInjectionIT {
     }
 
     private static List<Fault> plan() {
-        String names = System.getProperty("faults", "ALL");
+        String names = System.getProperty("faults", "KILL_LEADER,ISOLATE,FREEZE_LEADER");
         List<Fault> chosen = names.equals("ALL")
                 ? List.of(Fault.values())
                 : Stream.of(names.split(",")).map(Fault::valueOf).toList();

@@ -3,13 +3,12 @@ package io.leveret.system.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
+import io.leveret.model.PercentEncoding;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,7 +99,7 @@ public final class Cluster extends BrokerCluster {
         for (JsonNode each : get(list)) {
             String name = each.path("name").asString();
             if (!list.contains("exchanges") || !(name.isEmpty() || name.startsWith("amq."))) {
-                String path = list + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+                String path = list + "/" + PercentEncoding.encode(name);
                 assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
             }
         }

@@ -44,7 +44,7 @@ public final class Lab implements AutoCloseable {
         wrongClock = Preload.library("wrong-clock", clocks);
     }
 
-    /** Skips the test on a machine that cannot have a lab. Disks need more. */
+    /** Fails the test on a machine that cannot have a lab. Disks need more. */
     public static void checkRequirements() throws Exception {
         Requirement.met(
                 "root, ip and iptables are needed for network namespaces",

@@ -1,15 +1,16 @@
 package io.leveret.system.operator;
 
+import io.leveret.model.control.ControlRequest;
+import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
+import io.leveret.model.control.HttpTransport;
+import io.leveret.model.control.SignedClient;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.UUID;
 import tools.jackson.databind.JsonNode;
 
 /** Asks one chosen node through its control API, where the admin would ask any. Any thread. */
@@ -17,7 +18,9 @@ final class ControlApi {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Cluster cluster;
-    private final ControlSignature signature = new ControlSignature(Cluster.SECRET);
+    private final SignedClient client = new SignedClient(
+            new ControlSignature(Cluster.SECRET), System::currentTimeMillis, new SecureRandom()::nextBytes);
+    private final HttpTransport transport = new HttpTransport(Duration.ofSeconds(5));
 
     ControlApi(Cluster cluster) {
         this.cluster = cluster;
@@ -34,26 +37,19 @@ final class ControlApi {
      */
     BrokerCluster.Answer send(int node, String method, String path, String body)
             throws IOException, InterruptedException {
-        String target = "/control" + path;
-        String millis = Long.toString(System.currentTimeMillis());
-        String nonce = UUID.randomUUID().toString();
-        byte[] bytes = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + cluster.host(node) + ":" + cluster.controlPort(node) + target))
-                .timeout(TIMEOUT)
-                .method(method, HttpRequest.BodyPublishers.ofByteArray(bytes))
-                .header(ControlSignature.TIME_HEADER, millis)
-                .header(ControlSignature.NONCE_HEADER, nonce)
-                .header(ControlSignature.BODY_HEADER, ControlSignature.digest(bytes))
-                .header(
-                        ControlSignature.SIGNATURE_HEADER,
-                        signature.sign(new ControlSignature.Request(method, target, "", millis, nonce), bytes))
-                .build();
-        HttpResponse<String> response = cluster.http.send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() >= 300) {
-            throw new IOException("rabbit%d answers %s %s with %d %s"
-                    .formatted(node, method, path, response.statusCode(), response.body()));
+        ControlResponse response = client.send(
+                ControlRequest.of(
+                        cluster.host(node) + ":" + cluster.controlPort(node),
+                        method,
+                        "/control" + path,
+                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
+                        TIMEOUT),
+                transport);
+        String text = new String(response.body(), StandardCharsets.UTF_8);
+        if (response.status() >= 300) {
+            throw new IOException(
+                    "rabbit%d answers %s %s with %d %s".formatted(node, method, path, response.status(), text));
         }
-        return new BrokerCluster.Answer(response.statusCode(), response.body());
+        return new BrokerCluster.Answer(response.status(), text);
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * Strikes a cluster under load with one {@link OperatorFault} after the other, each with a kill or a partition on top. No
  * confirmed message is lost that any disk still held, there are never two clusters, and all nodes agree on the definitions.
  *
- * <p>Each round is a test of its own, and its seed decides everything. A build runs three. {@code docs/fault-injection.md} shows
+ * <p>Each round is a test of its own, and its seed decides everything. A build runs three. {@code docs/internals/testing.md} shows
  * how to run more.
  */
 @Tag("ci")

@@ -19,8 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Builds the image from the sources, and runs it with our other compose files and with two that were written for RabbitMQ. The
- * profile {@code containers} runs it.
+ * Builds the image from the sources, and runs it with our other compose files and with two that were written for RabbitMQ.
  */
 @Tag("long")
 @Tag("containers")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Installs, upgrades and removes the package in a container with Debian. The profile {@code containers} runs it. */
+/** Installs, upgrades and removes the package in a container with Debian. */
 @Tag("long")
 @Tag("containers")
 class DebianIT {

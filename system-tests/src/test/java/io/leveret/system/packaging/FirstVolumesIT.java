@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Today's {@code docker-compose.yml} on the volumes of release 0.1.0. The profile {@code containers} runs it. */
+/** Today's {@code docker-compose.yml} on the volumes of release 0.1.0. */
 @Tag("long")
 @Tag("containers")
 class FirstVolumesIT {
