@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.databind.JsonNode;
@@ -42,7 +42,7 @@ public abstract class BrokerCluster implements AutoCloseable {
             .build();
 
     private final Path folder;
-    private final Map<String, Process> processes = new HashMap<>();
+    private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
     /** An answer of the HTTP API. */
     public record Answer(int status, String body) {
@@ -51,10 +51,11 @@ public abstract class BrokerCluster implements AutoCloseable {
         }
     }
 
-    /** Makes a new folder for data and logs, whose name begins with the given one. */
+    /** Makes a new folder for data and logs, whose name begins with the given one. No process outlives the JVM. */
     public BrokerCluster(String name) throws IOException {
         folder = Files.createDirectories(HOME.resolve("system-tests/target/clusters")
                 .resolve(name + "-" + ProcessHandle.current().pid() + "-" + System.nanoTime()));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::destroy, "end of " + name));
     }
 
     /** The address of the node for clients and for other nodes. */

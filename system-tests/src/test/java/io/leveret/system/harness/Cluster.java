@@ -83,9 +83,7 @@ public final class Cluster extends BrokerCluster {
         }
         assertThat(Thread.currentThread()).as("the class is @OnSharedCluster").isSameAs(sharing);
         if (shared == null) {
-            Cluster started = start("shared", 3);
-            Runtime.getRuntime().addShutdownHook(new Thread(started::destroy, "end of the shared cluster"));
-            shared = started;
+            shared = start("shared", 3);
         } else {
             shared.startTheDead();
             shared.deleteEach("/api/policies/%2F");

@@ -22,7 +22,7 @@ public final class RabbitMqCluster extends BrokerCluster {
     public static final String SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
     private static final Ports USUAL = new Ports(5672, 15672, 4369, 25672);
-    private static final Duration USABLE_WITHIN = Duration.ofSeconds(120);
+    private static final Duration USABLE_WITHIN = Duration.ofSeconds(300);
 
     /** Another node answers when one does not. */
     private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(10);
@@ -135,7 +135,11 @@ public final class RabbitMqCluster extends BrokerCluster {
         environment.put("RABBITMQ_LOGS", "-");
         // The script then becomes the node, and is not its parent. So signals reach the node.
         environment.put("RUNNING_UNDER_SYSTEMD", "true");
-        run("rabbit" + node, on(node, SERVER), environment);
+        // Beside a busy test Erlang needs minutes to start, unless it has its own session, and so its own share of the
+        // CPU.
+        List<String> command = on(node, "setsid");
+        command.add(SERVER);
+        run("rabbit" + node, command, environment);
     }
 
     @Override
