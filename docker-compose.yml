@@ -1,5 +1,5 @@
 # Three nodes, an admin, and HAProxy in front of the nodes: `docker compose up -d`. See docs/install/docker.md.
-# AMQP is on port 5672, and the pages are on 15672. 5673 and 5674 reach node2 and node3 without HAProxy.
+# AMQP is on port 5672, and the management UI is on 15672. 5673 and 5674 reach node2 and node3 without HAProxy.
 # The ports between the nodes are not published.
 x-node: &node
   extends: { file: deploy/compose/node.yml, service: node }

@@ -173,7 +173,7 @@ service:
   labels: {}
   annotations: {}
 
-# For the HTTP API and the pages.
+# For the HTTP API and the management UI.
 ingress:
   enabled: false
   ingressClassName: ""
