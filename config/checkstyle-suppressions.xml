@@ -3,4 +3,8 @@
 <suppressions>
   <!-- Only the views contain the JSON names of RabbitMQ. -->
   <suppress checks="RegexpSingleline" files="[\\/]model[\\/]view[\\/]"/>
+<!-- A test that fuzzes, or runs a thread, must hand on any failure. -->
+  <suppress checks="IllegalCatch" files="[\\/]src[\\/]test[\\/]"/>
+  <!-- It calls "ip link set ... master". -->
+  <suppress checks="RegexpSingleline" files="[\\/]Lab\.java"/>
 </suppressions>

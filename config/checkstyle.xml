@@ -6,7 +6,7 @@
     <property name="file" value="${checkstyle.suppressions.file}" default=""/>
     <property name="optional" value="true"/>
   </module>
-  <module name="FileLength"><property name="max" value="500"/></module>
+  
   <module name="RegexpSingleline">
     <property name="format" value="(?i)(\bmaster\b(?!-locator)|slave)(?!_)"/>
     <property name="message" value="use the words leader and mirror"/>
@@ -17,6 +17,16 @@
   </module>
   <module name="TreeWalker">
     <module name="SuppressWarningsHolder"/>
+    <!--
+      A file is split when it has two jobs, which no check can tell. This only stops one that has grown far beyond all
+      others. It counts statements, so nobody gains by cutting a comment.
+    -->
+    <module name="JavaNCSS">
+      <property name="fileMaximum" value="400"/>
+      <property name="classMaximum" value="400"/>
+      <property name="recordMaximum" value="400"/>
+      <property name="methodMaximum" value="400"/>
+    </module>
     <module name="MethodLength"><property name="max" value="60"/><property name="countEmpty" value="false"/></module>
     <module name="ParameterNumber"><property name="max" value="6"/><property name="tokens" value="METHOD_DEF"/></module>
     <module name="IllegalCatch"/>
