@@ -96,14 +96,9 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), SECRET.getBytes(UTF_8), 10_000),
                 loops,
                 randomness));
-        ReplicationSettings usual = ReplicationSettings.standard();
-        ReplicationSettings settings = new ReplicationSettings(
-                usual.mirrorDeadlineNanos(),
-                usual.bodyBytesMax(),
-                TimeUnit.MILLISECONDS.toNanos(20),
-                TimeUnit.HOURS.toNanos(1));
+
         replicas = new LocalReplicas(new LocalReplicas.Dependencies(
-                store, journal, transport, loops.all(), clock, settings, NodeRole.BROKER));
+                store, journal, transport, loops.all(), clock, quickTicks(), NodeRole.BROKER));
         replicas.recover();
         BrokerParts parts = new BrokerParts(
                 new BrokerParts.Base(
@@ -140,6 +135,16 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                         ControlApi.servlet(this, SECRET, clock, randomness),
                         () -> !isStopped))
                 .port();
+    }
+
+    /** A broken queue stays out of service, so that a test can look at it. */
+    private static ReplicationSettings quickTicks() {
+        ReplicationSettings usual = ReplicationSettings.standard();
+        return new ReplicationSettings(
+                usual.mirrorDeadlineNanos(),
+                usual.bodyBytesMax(),
+                TimeUnit.MILLISECONDS.toNanos(20),
+                TimeUnit.HOURS.toNanos(1));
     }
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */
@@ -183,31 +188,37 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     public Reply ask(String method, String path, String body, String user) {
+        String millis = Long.toString(System.currentTimeMillis());
         return send(
-                method,
-                path,
+                new ControlSignature.Request(
+                        method,
+                        "/control" + path,
+                        user,
+                        millis,
+                        UUID.randomUUID().toString()),
                 body,
-                user,
-                SECRET,
-                System.currentTimeMillis(),
-                UUID.randomUUID().toString());
+                SECRET);
     }
 
-    public Reply send(String method, String path, String body, String user, String secret, long millis, String nonce) {
-        String target = "/control" + path;
-        ControlSignature.Request signed =
-                new ControlSignature.Request(method, target, user, Long.toString(millis), nonce);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
+    /** Lists the users, with a signature made of these values. */
+    public Reply getSigned(String secret, long millis, String nonce) {
+        return send(
+                new ControlSignature.Request("GET", "/control/users", "", Long.toString(millis), nonce), "", secret);
+    }
+
+    private Reply send(ControlSignature.Request signed, String body, String secret) {
+
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + signed.target()))
+                .method(signed.method(), HttpRequest.BodyPublishers.ofString(body))
                 .header(ControlVersion.HEADER, String.valueOf(callerVersion))
-                .header(ControlSignature.TIME_HEADER, Long.toString(millis))
-                .header(ControlSignature.NONCE_HEADER, nonce)
+                .header(ControlSignature.TIME_HEADER, signed.millis())
+                .header(ControlSignature.NONCE_HEADER, signed.nonce())
                 .header(ControlSignature.BODY_HEADER, ControlSignature.digest(body.getBytes(UTF_8)))
                 .header(
                         ControlSignature.SIGNATURE_HEADER,
                         new ControlSignature(secret).sign(signed, body.getBytes(UTF_8)));
-        if (!user.isEmpty()) {
-            request.header(ControlSignature.USER_HEADER, user);
+        if (!signed.user().isEmpty()) {
+            request.header(ControlSignature.USER_HEADER, signed.user());
         }
         try {
             HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());

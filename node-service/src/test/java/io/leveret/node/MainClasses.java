@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.net.URL;
@@ -10,6 +11,8 @@ final class MainClasses {
 
     /** Leaves out the folder of this class, because the build puts all test classes there. */
     static JavaClasses read() {
+        // Reading the classes of the libraries, too, would take most of the time.
+        ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         URL tests = MainClasses.class.getProtectionDomain().getCodeSource().getLocation();
         return new ClassFileImporter()
                 .withImportOption(location -> !location.contains(tests.getPath()))

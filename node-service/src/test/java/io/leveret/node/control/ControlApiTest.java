@@ -52,11 +52,11 @@ class ControlApiTest {
     void onlyFreshRequestsWithTheSecretAreAccepted() {
         long now = System.currentTimeMillis();
         String nonce = UUID.randomUUID().toString();
-        expect(200, node.send("GET", "/users", "", "", ControlFixture.SECRET, now, nonce));
-        expect(401, "sent before", node.send("GET", "/users", "", "", ControlFixture.SECRET, now, nonce));
-        expect(401, "another secret", node.send("GET", "/users", "", "", "wrong", now, nonce + "1"));
-        expect(401, "too old", node.send("GET", "/users", "", "", ControlFixture.SECRET, now - 100_000, nonce + "2"));
-        expect(401, "nonce", node.send("GET", "/users", "", "", ControlFixture.SECRET, now, "short"));
+        expect(200, node.getSigned(ControlFixture.SECRET, now, nonce));
+        expect(401, "sent before", node.getSigned(ControlFixture.SECRET, now, nonce));
+        expect(401, "another secret", node.getSigned("wrong", now, nonce + "1"));
+        expect(401, "too old", node.getSigned(ControlFixture.SECRET, now - 100_000, nonce + "2"));
+        expect(401, "nonce", node.getSigned(ControlFixture.SECRET, now, "short"));
     }
 
     @Test

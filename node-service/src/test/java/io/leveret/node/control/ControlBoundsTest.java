@@ -109,12 +109,12 @@ class ControlBoundsTest {
     void aRequestIsForOneProcess() {
         long now = System.currentTimeMillis();
         String random = UUID.randomUUID().toString();
-        Reply misdirected = node.send("GET", "/users", "", "", ControlFixture.SECRET, now, "another." + random);
+        Reply misdirected = node.getSigned(ControlFixture.SECRET, now, "another." + random);
         expect(Receivers.MISDIRECTED, misdirected);
         String name =
                 misdirected.response().headers().firstValue(Receivers.HEADER).orElseThrow();
-        expect(200, node.send("GET", "/users", "", "", ControlFixture.SECRET, now, name + "." + random));
-        expect(401, "sent before", node.send("GET", "/users", "", "", ControlFixture.SECRET, now, name + "." + random));
+        expect(200, node.getSigned(ControlFixture.SECRET, now, name + "." + random));
+        expect(401, "sent before", node.getSigned(ControlFixture.SECRET, now, name + "." + random));
     }
 
     @Test

@@ -82,6 +82,7 @@ class RightsMatrixTest {
         }
     }
 
+    @SuppressWarnings("MethodLength") // one table
     static List<Row> rows() {
         String deadLetters = "{\"arguments\":{\"x-dead-letter-exchange\":\"other\"}}";
         String alternate = "{\"arguments\":{\"alternate-exchange\":\"other\"}}";

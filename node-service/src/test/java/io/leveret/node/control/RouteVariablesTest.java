@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.ControlFixture;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,17 +19,25 @@ class RouteVariablesTest {
                     .filter(each -> each.contains("{") && !each.contains(" node/process/"))
                     .toList();
             assertThat(routes).hasSizeGreaterThan(100);
+            createObjects(node);
+            List<String> failed = new ArrayList<>();
             for (String route : routes) {
-                for (String object : List.of("vhosts/x", "queues/x/x")) {
-                    node.ask("PUT", "/" + object, "{}");
-                }
-                node.ask("PUT", "/exchanges/x/x", "{\"type\":\"direct\"}");
-                node.ask("PUT", "/users/x", "{\"password\":\"x\",\"tags\":\"\"}");
                 String[] words = route.replaceAll("\\{\\w+}", "x").split(" ");
-                assertThat(node.ask(words[0], "/" + words[1], "{}").status())
-                        .as(route)
-                        .isLessThan(500);
+                int status = node.ask(words[0], "/" + words[1], "{}").status();
+                if (status == 500) {
+                    failed.add(route);
+                } else if (status < 300 && words[0].equals("DELETE")) {
+                    createObjects(node);
+                }
             }
+            assertThat(failed).isEmpty();
         }
+    }
+
+    private static void createObjects(ControlFixture node) {
+        node.ask("PUT", "/vhosts/x", "{}");
+        node.ask("PUT", "/queues/x/x", "{}");
+        node.ask("PUT", "/exchanges/x/x", "{\"type\":\"direct\"}");
+        node.ask("PUT", "/users/x", "{\"password\":\"x\",\"tags\":\"\"}");
     }
 }

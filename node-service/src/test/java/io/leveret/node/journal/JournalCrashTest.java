@@ -20,7 +20,7 @@ class JournalCrashTest {
     private static final int SEEDS = 60;
     private static final int CRASHES = 12;
 
-    private record Event(long position, long stream, long id, boolean isDrop, long after) {}
+    private record Event(long position, long after) {}
 
     private static final class World {
         final Random random;
@@ -62,8 +62,8 @@ class JournalCrashTest {
             journal.setReleaseOwner(owner);
         }
 
-        void note(long position, long stream, long id, boolean isDrop) {
-            history.add(new Event(position, stream, id, isDrop, owner.fingerprint()));
+        void note(long position, long change) {
+            history.add(new Event(position, fingerprintAt(history.size()) + change));
         }
 
         void act() {
@@ -74,11 +74,11 @@ class JournalCrashTest {
                 long id = nextId.merge(stream, 1L, Long::sum);
                 idMax = Math.max(idMax, id);
                 int bytes = random.nextInt(50) == 0 ? random.nextInt(20_000) : random.nextInt(300);
-                note(owner.publish(stream, id, bytes), stream, id, false);
+                note(owner.publish(stream, id, bytes), owner.fingerprint(stream, id));
             } else if (choice < 65) {
                 if (!ids.isEmpty()) {
                     long id = random.nextInt(4) == 0 ? ids.lastKey() : ids.firstKey();
-                    note(owner.settle(stream, id), stream, id, false);
+                    note(owner.settle(stream, id), -owner.fingerprint(stream, id));
                 }
             } else if (choice < 66 && random.nextInt(3) == 0) {
                 owner.drop(stream);
@@ -86,7 +86,7 @@ class JournalCrashTest {
                     // Uses the same ids again for other messages.
                     nextId.remove(stream);
                 }
-                note(journal.end() - 1, stream, 0, true);
+                history.add(new Event(journal.end() - 1, owner.fingerprint()));
             } else if (choice < 72) {
                 journal.commit();
             } else if (choice < 84) {

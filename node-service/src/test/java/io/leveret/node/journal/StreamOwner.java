@@ -98,14 +98,15 @@ final class StreamOwner implements ReleaseOwner, RecoveryVisitor {
         long sum = 0;
         for (Map.Entry<Long, TreeMap<Long, Long>> stream : live.entrySet()) {
             for (Long id : stream.getValue().keySet()) {
-                sum += fingerprint(
-                        stream.getKey(), id, sizes.get(stream.getKey()).get(id));
+                sum += fingerprint(stream.getKey(), id);
             }
         }
         return sum;
     }
 
-    private static long fingerprint(long stream, long id, int bodyBytes) {
+    /** The share of one message in {@link #fingerprint()}. */
+    long fingerprint(long stream, long id) {
+        int bodyBytes = sizes.get(stream).get(id);
         long mixed = (stream * 0x9E3779B97F4A7C15L + id * 31 + bodyBytes) * 0xBF58476D1CE4E5B9L;
         return (mixed ^ mixed >>> 29) * 0x94D049BB133111EBL;
     }

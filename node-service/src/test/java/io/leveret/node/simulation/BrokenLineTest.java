@@ -196,14 +196,14 @@ class BrokenLineTest {
                     3),
             new Line(
                     "messages expire too early",
-                    "broker/queue/Departures.java",
+                    "broker/queue/MessageRemoval.java",
                     "                && ready.deadline() <= clock.currentTimeMillis()\n"
                             + "                && !(isBeforeDelivery",
                     "                && !(isBeforeDelivery",
                     16),
             new Line(
                     "one message too many is dropped",
-                    "broker/queue/Departures.java",
+                    "broker/queue/MessageRemoval.java",
                     "!settings.allows(ready.count(), ready.bytes())",
                     "!settings.allows(ready.count() + 1, ready.bytes())",
                     5));

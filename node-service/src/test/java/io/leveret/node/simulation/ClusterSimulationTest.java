@@ -51,7 +51,6 @@ class ClusterSimulationTest {
         run(MOVE_TAKEN_BACK_UNHEARD, false, Role.NONE);
     }
 
-    @SuppressWarnings("IllegalCatch") // the seed must be printed for any failure
     private static Coverage run(long seed, boolean isTraced, Role role) {
         try {
             return new SimulatedCluster(seed, new Seams(List.of()), isTraced, role).run();

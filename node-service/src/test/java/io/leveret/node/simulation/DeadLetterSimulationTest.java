@@ -35,7 +35,6 @@ class DeadLetterSimulationTest {
         assertThat(all.deadLettersChecked).isGreaterThan((int) rounds);
     }
 
-    @SuppressWarnings("IllegalCatch") // the seed must be printed for any failure
     private static Coverage run(long seed, boolean isTraced) {
         try {
             return new SimulatedDeadLetters(seed, new Seams(List.of()), false, isTraced).run();
@@ -76,7 +75,6 @@ class DeadLetterSimulationTest {
         fail("nothing fails without: " + rule);
     }
 
-    @SuppressWarnings("IllegalCatch") // without a rule any exception may come
     private static boolean isCaught(long seed, Seams seams, boolean isToldAtOnce) {
         try {
             new SimulatedDeadLetters(seed, seams, isToldAtOnce, false).run();

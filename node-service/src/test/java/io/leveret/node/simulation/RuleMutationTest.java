@@ -116,7 +116,6 @@ class RuleMutationTest {
         return isCaught;
     }
 
-    @SuppressWarnings("IllegalCatch") // without a rule any exception may come
     private static boolean isCaught(List<String> missing, long seed) {
         try {
             new SimulatedCluster(seed, new Seams(missing), false).run();

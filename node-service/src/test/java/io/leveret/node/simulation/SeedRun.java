@@ -18,7 +18,6 @@ public final class SeedRun {
         return failure(() -> new SimulatedNeighbours(seed, false).run());
     }
 
-    @SuppressWarnings("IllegalCatch") // broken code may break anything
     private static @Nullable String failure(Runnable run) {
         try {
             run.run();

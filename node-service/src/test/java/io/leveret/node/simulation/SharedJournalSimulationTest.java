@@ -31,7 +31,6 @@ class SharedJournalSimulationTest {
         assertThat(all.releasedFiles).as("files that were released").isGreaterThan(rounds);
     }
 
-    @SuppressWarnings("IllegalCatch") // the seed must be printed for any failure
     private static Coverage run(long seed, boolean isTraced) {
         try {
             return new SimulatedNeighbours(seed, isTraced).run();

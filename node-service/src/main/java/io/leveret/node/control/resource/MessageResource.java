@@ -179,7 +179,8 @@ public final class MessageResource {
             Firehose.Tap tap = tap(request);
             fetch.traceWith((message, isRedelivered) -> firehose.delivered(tap, message, queue.value(), isRedelivered));
         }
-        List<Fetch.Fetched> fetched = Await.result(fetch.take(asked.count(), settlement(asked.ackMode())));
+        List<Fetch.Fetched> fetched =
+                Await.result(fetch.take(asked.count(), settlement(String.valueOf(asked.ackMode()))));
         return Answer.of(fetched.stream().map(each -> view(each, asked)).toList());
     }
 

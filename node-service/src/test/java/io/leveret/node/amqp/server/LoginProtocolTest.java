@@ -166,13 +166,13 @@ class LoginProtocolTest {
         RawClient.open(broker.port).close();
         List<RawClient> guessers = new ArrayList<>();
         try {
-            for (int i = 0; i < LoginThrottle.HELD_PER_ADDRESS_MAX + 20; i++) {
+            // On a slow machine the first ones get their answers meanwhile, so this goes on until all places are taken.
+            while (broker.authenticator.throttle().held() < LoginThrottle.HELD_PER_ADDRESS_MAX) {
+                assertThat(guessers).hasSizeLessThan(4 * LoginThrottle.HELD_PER_ADDRESS_MAX);
                 RawClient wrong = greeted();
                 guessers.add(wrong);
-                wrong.startOk("PLAIN", "\0guest\0wrong" + i, false); // the silent end comes late
+                wrong.startOk("PLAIN", "\0guest\0wrong" + guessers.size(), false); // the silent end comes late
             }
-            Awaitility.await()
-                    .until(() -> broker.authenticator.throttle().held() == LoginThrottle.HELD_PER_ADDRESS_MAX);
             try (RawClient right = greeted()) {
                 right.startOk("PLAIN", "\0guest\0guest", true);
                 assertThat(right.next()).startsWith("Tune[");

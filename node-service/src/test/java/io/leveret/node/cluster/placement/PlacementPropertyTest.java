@@ -248,6 +248,7 @@ class PlacementPropertyTest {
                         assertThat(live.equals(listed) || !isFree).isTrue();
                     }
                 }
+                default -> throw new AssertionError("no check for " + policy.mode());
             }
             leaderServes(queue);
         }
