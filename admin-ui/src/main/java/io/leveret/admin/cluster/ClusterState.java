@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.NodeRole;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Instant;
@@ -35,7 +36,7 @@ public final class ClusterState {
         this.paused = names(nodes, node -> node.isRunning() && !serves(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
         this.shortNames = ShortNames.of(names(nodes, node -> true));
-        this.brokers = names(nodes, node -> !"witness".equals(node.role())).size();
+        this.brokers = names(nodes, node -> node.role() != NodeRole.WITNESS).size();
         // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
         this.hasMajority = names(nodes, ClusterState::serves).size() * 2 > nodes.size()
                 || nodes.stream().anyMatch(node -> node.isRaftLeader() && serves(node));

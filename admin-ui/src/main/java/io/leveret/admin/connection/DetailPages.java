@@ -12,7 +12,7 @@ import io.leveret.admin.web.text.Paths;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ class DetailPages {
         model.addAttribute("one", connection);
         model.addAttribute("channels", channels);
         model.addAttribute("client", shown(connection.clientProperties()));
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.CONNECTION, "", name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CONNECTION, "", name));
         return "connection/page";
     }
 
@@ -70,7 +70,7 @@ class DetailPages {
                 publishes == null
                         ? List.of()
                         : publishes.stream().map(PublishedRow::of).toList());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.CHANNEL, "", name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CHANNEL, "", name));
         return "connection/channel";
     }
 

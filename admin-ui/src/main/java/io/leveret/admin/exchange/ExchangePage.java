@@ -27,7 +27,7 @@ import io.leveret.model.control.PublishRequest;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.model.view.MessageStats;
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
@@ -113,7 +113,8 @@ class ExchangePage {
                 queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                         .map(BindingRow::from)
                         .toList());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.EXCHANGE, vhost, exchange.name()));
+        model.addAttribute(
+                "past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.EXCHANGE, vhost, exchange.name()));
         return "exchange/page";
     }
 

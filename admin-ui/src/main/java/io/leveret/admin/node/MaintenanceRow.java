@@ -2,6 +2,7 @@ package io.leveret.admin.node;
 
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.NodeRole;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.NodeView;
 import java.util.List;
@@ -36,7 +37,7 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
         if (left == null) {
             return "It does not answer, or a node runs an older release.";
         }
-        return "witness".equals(node.role()) ? "A witness has no clients and no queues." : "";
+        return node.role() == NodeRole.WITNESS ? "A witness has no clients and no queues." : "";
     }
 
     public Pill state() {

@@ -21,8 +21,8 @@ import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.NodeView;
-import io.leveret.model.view.PastView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.List;
@@ -170,7 +170,7 @@ class ClusterPage {
         model.addAttribute("dead", node.isRunning() ? List.of() : dead(name, frame));
         model.addAttribute("alarms", Alarms.ofNode(node, frame.cluster()));
         model.addAttribute("detail", new NodeDetail(node));
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.NODE, "", name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name));
         return "node/page";
     }
 

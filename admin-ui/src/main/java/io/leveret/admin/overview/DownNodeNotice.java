@@ -3,6 +3,7 @@ package io.leveret.admin.overview;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.NodeRole;
 import io.leveret.model.view.NodeView;
 import java.time.Clock;
 import java.time.Duration;
@@ -41,7 +42,7 @@ public record DownNodeNotice(String name, String since, String held) {
     }
 
     private static String held(NodeView node, ClusterState cluster, List<QueueSafety> queues) {
-        if ("witness".equals(node.role())) {
+        if (node.role() == NodeRole.WITNESS) {
             return "It is a witness: it holds no queues, but its vote is missing.";
         }
         ClusterState.Absence absence = cluster.absence(node.name());

@@ -2,6 +2,7 @@ package io.leveret.admin.overview;
 
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.NodeRole;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public record NodeRow(NodeView node) {
         if (Boolean.TRUE.equals(node.isDrained())) {
             return Pill.of("warn", "in maintenance");
         }
-        return Pill.of("ok", "witness".equals(node.role()) ? "running, witness" : "running");
+        return Pill.of("ok", node.role() == NodeRole.WITNESS ? "running, witness" : "running");
     }
 
     public boolean hasMemory() {

@@ -8,6 +8,7 @@ import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.NodeRole;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -69,7 +70,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
             }
         });
         List<LossRow> losses = cluster.nodes().stream()
-                .filter(node -> cluster.hasSpareNode() && node.isRunning() && !"witness".equals(node.role()))
+                .filter(node -> cluster.hasSpareNode() && node.isRunning() && node.role() != NodeRole.WITNESS)
                 .map(node -> new LossRow(NodeLoss.of(node.name(), queues), cluster.shortName(node.name())))
                 .toList();
         boolean isUrgent = !cluster.isWell()

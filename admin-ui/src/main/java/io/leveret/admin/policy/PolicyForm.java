@@ -3,9 +3,9 @@ package io.leveret.admin.policy;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.admin.web.text.RefusalTexts;
+import io.leveret.model.definition.ErlangText;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
-import io.leveret.model.definition.Terms;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -244,7 +244,7 @@ public record PolicyForm(
         rows.forEach(row -> values.put(row.key(), row.value()));
         for (DefinitionRow row : rows) {
             DefinitionRow.Type needed = PolicyHints.typeOf(row.key(), values);
-            if (row.type() != needed && sentence.contains(Terms.of(row.value()))) {
+            if (row.type() != needed && sentence.contains(ErlangText.of(row.value()))) {
                 return ". Set the type of " + row.key() + " to " + needed.word() + ".";
             }
         }

@@ -24,7 +24,7 @@ import io.leveret.model.control.BindingDeclaration;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.view.BindingView;
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.PolicyView;
 import io.leveret.model.view.QueueView;
 import java.time.Clock;
@@ -123,7 +123,7 @@ class QueuePage {
         model.addAttribute(
                 "bindings", queries.list(QueueMutations.path(vhost, name).plus("bindings"), BindingView.class));
         model.addAttribute("consumers", queue.consumerDetails() == null ? List.of() : queue.consumerDetails());
-        model.addAttribute("past", ObjectCharts.of(queries, frame, PastView.Kind.QUEUE, vhost, name));
+        model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.QUEUE, vhost, name));
         return "queue/page";
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Health checks for monitoring, and commands that show a node's alarms, ports and memory. */
+/** Health checks for monitoring, and commands that show a node's ports and memory. */
 final class HealthVerbs {
     private static final double GIGABYTE = 1e9;
 
@@ -25,16 +25,6 @@ final class HealthVerbs {
 
     static List<Verb> all() {
         return List.of(
-                Verb.of(
-                        "alarms",
-                        Group.MONITORING,
-                        "Lists resource alarms (local or cluster-wide)",
-                        HealthVerbs::alarms),
-                Verb.of(
-                        "check_alarms",
-                        Group.MONITORING,
-                        "Health check that exits with a non-zero code if any alarm is in effect anywhere in the cluster",
-                        call -> checkAlarms(call, true)),
                 Verb.of(
                         "check_if_node_is_mirror_sync_critical",
                         Group.MONITORING,
@@ -45,11 +35,6 @@ final class HealthVerbs {
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if the cluster or a queue would lose its quorum without the node",
                         HealthVerbs::checkQuorum),
-                Verb.of(
-                        "check_local_alarms",
-                        Group.MONITORING,
-                        "Health check that exits with a non-zero code if an alarm is in effect on the node",
-                        call -> checkAlarms(call, false)),
                 Verb.of(
                                 "check_port_listener",
                                 Group.MONITORING,
@@ -90,7 +75,7 @@ final class HealthVerbs {
                         HealthVerbs::version));
     }
 
-    private static ObjectNode result(Call call) {
+    static ObjectNode result(Call call) {
         return Texts.NODES.objectNode().put("result", "ok").put("node", call.node());
     }
 
@@ -107,43 +92,7 @@ final class HealthVerbs {
         return answer.status() == 503 && answer.body().has("status") ? answer : ControlClient.accepted(answer);
     }
 
-    // ---- alarms
-
-    private static List<String> sentences(JsonNode alarms) {
-        return alarms.values().stream().map(AlarmLines::sentence).sorted().toList();
-    }
-
-    private static void alarms(Call call) {
-        JsonNode alarms = check(call, "alarms").body().path("alarms");
-        call.say("Asking node " + call.node() + " to report any known resource alarms ...");
-        if (call.isJson()) {
-            ObjectNode object = result(call);
-            object.set("alarms", alarms.isArray() ? alarms : Texts.NODES.arrayNode());
-            call.print(object);
-        } else if (alarms.isEmpty()) {
-            call.print(noAlarms(call, true));
-        } else {
-            sentences(alarms).forEach(call::print);
-        }
-    }
-
-    private static void checkAlarms(Call call, boolean isEverywhere) {
-        JsonNode alarms =
-                check(call, isEverywhere ? "alarms" : "local-alarms").body().path("alarms");
-        call.say("Asking node " + call.node() + " to report any local resource alarms ...");
-        if (!alarms.isEmpty()) {
-            String text = String.join("\n", sentences(alarms));
-            throw isEverywhere
-                    ? new CtlFailure(CtlFailure.UNAVAILABLE, text)
-                    : CtlFailure.error(CtlFailure.UNAVAILABLE, text);
-        }
-        call.tell(noAlarms(call, isEverywhere), result(call));
-    }
-
-    private static String noAlarms(Call call, boolean isEverywhere) {
-        return "Node " + call.node() + " reported no "
-                + (isEverywhere ? "alarms, local or clusterwide" : "local alarms");
-    }
+    // ---- queues
 
     private static void checkMirrors(Call call) {
         Answer answer = check(call, "node-is-mirror-sync-critical");

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** All commands, in the order of the help text. A new class of verbs needs a line here. */
 public final class Verbs {
     public static final List<Verb> ALL = Stream.of(
+                    AlarmVerbs.all(),
                     BackupVerbs.all(),
                     ConnectionVerbs.all(),
                     DefinitionVerbs.all(),

@@ -2,8 +2,8 @@ package io.leveret.node.config;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.runtime.ShownSettings;
 import io.leveret.node.standby.StandbySettings;

@@ -2,12 +2,12 @@ package io.leveret.node.lifecycle;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.model.view.MemberView;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.FeatureFlags;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.raft.RaftRoles;
 import io.leveret.node.cluster.raft.RatisMetadataStore;

@@ -2,8 +2,8 @@ package io.leveret.node.metrics;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.NamedFeature;
-import io.leveret.model.view.PastView;
 import io.leveret.model.view.Window;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.queue.QueueStatistics;
@@ -99,7 +99,7 @@ public final class LocalFigures {
      *
      * @param vhost counts only for a queue and an exchange
      */
-    public MetricHistory past(PastView.Kind kind, String vhost, String name, Window window) {
+    public MetricHistory past(MetricHistoryView.Kind kind, String vhost, String name, Window window) {
         String object = switch (kind) {
             case QUEUE -> QueueReports.id(QueueName.of(vhost, name));
             case EXCHANGE -> ExchangeReports.id(ExchangeName.of(vhost, name));

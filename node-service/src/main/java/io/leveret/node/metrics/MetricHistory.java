@@ -1,6 +1,6 @@
 package io.leveret.node.metrics;
 
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.Window;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,14 +28,15 @@ public final class MetricHistory {
     /** Counters of messages are kept from their first message on. This figure tells how long they were 0 before. */
     private final Readings.@Nullable Reading companion;
 
-    MetricHistory(Readings readings, PastView.Kind kind, String object, Window window) {
+    MetricHistory(Readings readings, MetricHistoryView.Kind kind, String object, Window window) {
         this.readings = readings;
         this.object = object;
         this.now = readings.nowMillis();
         this.step = TimeUnit.SECONDS.toMillis(window.everySeconds());
         this.steps = window.ageSeconds() / window.everySeconds();
-        Readings.Reading found =
-                kind == PastView.Kind.EXCHANGE ? readings.last(EXCHANGES, EXCHANGES) : readings.last(object, UNACKED);
+        Readings.Reading found = kind == MetricHistoryView.Kind.EXCHANGE
+                ? readings.last(EXCHANGES, EXCHANGES)
+                : readings.last(object, UNACKED);
         this.companion = found != null && readings.isCompleteSince(Math.max(found.firstMillis(), now - steps * step))
                 ? found
                 : null;

@@ -3,7 +3,7 @@ package io.leveret.node.metrics;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.MessageStats.Count;
 import io.leveret.model.view.MessageStats.Counter;
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.Rate;
 import io.leveret.model.view.Samples;
 import io.leveret.model.view.Window;
@@ -74,7 +74,7 @@ final class Rates {
     }
 
     /** The earlier values of one object. */
-    MetricHistory past(PastView.Kind kind, String object, Window window) {
+    MetricHistory past(MetricHistoryView.Kind kind, String object, Window window) {
         return new MetricHistory(readings, kind, object, window);
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.leveret.model.view.MessageStats;
-import io.leveret.model.view.PastView;
-import io.leveret.model.view.PastView.Kind;
+import io.leveret.model.view.MetricHistoryView;
+import io.leveret.model.view.MetricHistoryView.Kind;
 import io.leveret.model.view.Window;
 import io.leveret.node.runtime.ManualExecutor;
 import java.util.Arrays;
@@ -82,8 +82,8 @@ class MetricHistoryTest {
 
     @Test
     void nodesAddUpAnExchangeAndTakeTurnsForAQueue() {
-        PastView one = new PastView(Map.of("f", Arrays.asList(null, 1.0, 2.0, null)));
-        PastView other = new PastView(Map.of("f", Arrays.asList(null, null, 3.0, 4.0)));
+        MetricHistoryView one = new MetricHistoryView(Map.of("f", Arrays.asList(null, 1.0, 2.0, null)));
+        MetricHistoryView other = new MetricHistoryView(Map.of("f", Arrays.asList(null, null, 3.0, 4.0)));
         assertThat(one.with(other, Kind.EXCHANGE).figures().get("f")).containsExactly(null, 1.0, 5.0, 4.0);
         assertThat(one.with(other, Kind.QUEUE).figures().get("f")).containsExactly(null, 1.0, 3.0, 4.0);
     }

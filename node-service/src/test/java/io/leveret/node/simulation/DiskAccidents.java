@@ -1,11 +1,11 @@
 package io.leveret.node.simulation;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.node.broker.message.Origin;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.metadata.Retention;

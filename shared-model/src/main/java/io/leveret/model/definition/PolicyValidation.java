@@ -94,7 +94,7 @@ public final class PolicyValidation {
             return Optional.empty();
         }
         List<String> pairs = new ArrayList<>();
-        left.forEach((key, value) -> pairs.add("{" + Terms.of(key) + "," + Terms.of(value) + "}"));
+        left.forEach((key, value) -> pairs.add("{" + ErlangText.of(key) + "," + ErlangText.of(value) + "}"));
         return Optional.of("[" + String.join(",", pairs) + "] are not recognised policy settings");
     }
 
@@ -125,7 +125,7 @@ public final class PolicyValidation {
         Object modeWord = given.get(PolicyKeys.HA_MODE);
         Optional<HaMode> mode = modeWord instanceof String word ? HaMode.of(word) : Optional.empty();
         if (mode.isEmpty()) {
-            return Optional.of(Terms.of(modeWord) + " is not a valid ha-mode value");
+            return Optional.of(ErlangText.of(modeWord) + " is not a valid ha-mode value");
         }
         Optional<String> fault = checkParams(mode.get(), given);
         for (Map.Entry<String, Check> each : MIRRORING) {
@@ -145,7 +145,7 @@ public final class PolicyValidation {
     private static Optional<String> checkParams(HaMode mode, Map<String, Object> given) {
         boolean isGiven = given.containsKey(PolicyKeys.HA_PARAMS);
         Object params = given.get(PolicyKeys.HA_PARAMS);
-        String shown = isGiven ? Terms.of(params) : "none";
+        String shown = isGiven ? ErlangText.of(params) : "none";
         switch (mode) {
             case ALL:
                 return isGiven ? Optional.of("ha-mode=\"all\" does not take parameters") : Optional.empty();
@@ -173,7 +173,8 @@ public final class PolicyValidation {
                 nodes.stream().filter(node -> !(node instanceof String)).toList();
         return others.isEmpty()
                 ? Optional.empty()
-                : Optional.of("ha-mode=\"nodes\" takes a list of strings, " + Terms.of(others) + " was not a string");
+                : Optional.of(
+                        "ha-mode=\"nodes\" takes a list of strings, " + ErlangText.of(others) + " was not a string");
     }
 
     private static Optional<String> checkFederation(Map<String, Object> left) {
@@ -262,15 +263,15 @@ public final class PolicyValidation {
     private static Check integerAboveZero(String key) {
         return value -> isIntegerFrom(1).test(value)
                 ? Optional.empty()
-                : Optional.of(key + " takes an integer greater than 0, " + Terms.of(value) + " given");
+                : Optional.of(key + " takes an integer greater than 0, " + ErlangText.of(value) + " given");
     }
 
     private static Check suffix(Predicate<Object> isValid, String sentence) {
-        return value -> isValid.test(value) ? Optional.empty() : Optional.of(Terms.of(value) + sentence);
+        return value -> isValid.test(value) ? Optional.empty() : Optional.of(ErlangText.of(value) + sentence);
     }
 
     private static Check prefix(Predicate<Object> isValid, String sentence) {
-        return value -> isValid.test(value) ? Optional.empty() : Optional.of(sentence + Terms.of(value));
+        return value -> isValid.test(value) ? Optional.empty() : Optional.of(sentence + ErlangText.of(value));
     }
 
     private static Predicate<Object> isText() {

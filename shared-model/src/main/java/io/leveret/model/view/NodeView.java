@@ -3,6 +3,7 @@ package io.leveret.model.view;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.leveret.model.NodeRole;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type always {@code disc}
  * @param partitions running nodes that this node cannot reach
- * @param role Leveret's addition: {@code broker} or {@code witness}
+ * @param role Leveret's addition: null if it is not known
  * @param version Leveret's addition: its version
  * @param isRaftLeader Leveret's addition: whether it is the Raft leader of the metadata
  * @param isPaused Leveret's addition: whether it is paused, because it has no majority
@@ -30,7 +31,7 @@ public record NodeView(
         @JsonProperty("running") boolean isRunning,
         List<String> partitions,
         @JsonUnwrapped @Nullable NodeFigures figures,
-        @Nullable String role,
+        @Nullable NodeRole role,
         @Nullable String version,
         @JsonProperty("raft_leader") boolean isRaftLeader,
         @JsonProperty("paused") boolean isPaused,

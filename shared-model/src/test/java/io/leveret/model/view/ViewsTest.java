@@ -2,6 +2,7 @@ package io.leveret.model.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.NodeRole;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -156,5 +157,11 @@ class ViewsTest {
         try (InputStream stream = ViewsTest.class.getResourceAsStream("/views/" + file)) {
             return JSON.readTree(Objects.requireNonNull(stream, file));
         }
+    }
+
+    @Test
+    void aRoleIsAWordAndAnUnknownOneDoesNotFail() {
+        assertThat(JSON.writeValueAsString(List.of(NodeRole.values()))).isEqualTo("[\"broker\",\"witness\"]");
+        assertThat(JSON.readValue("[\"witness\",\"later\"]", NodeRole[].class)).containsExactly(NodeRole.WITNESS, null);
     }
 }

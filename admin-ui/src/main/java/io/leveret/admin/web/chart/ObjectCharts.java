@@ -5,8 +5,8 @@ import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.page.PageFrame;
-import io.leveret.model.view.PastView;
-import io.leveret.model.view.PastView.Kind;
+import io.leveret.model.view.MetricHistoryView;
+import io.leveret.model.view.MetricHistoryView.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 .with("age", Long.toString(age.toSeconds()))
                 .with("step", Long.toString(step.toSeconds()));
         try {
-            PastView past = queries.get(path, PastView.class);
+            MetricHistoryView past = queries.get(path, MetricHistoryView.class);
             List<Instant> instants = IntStream.rangeClosed(1, STEPS)
                     .mapToObj(i -> frame.now().minus(step.multipliedBy(STEPS - i)))
                     .toList();
@@ -140,7 +140,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 .collect(Collectors.joining(","));
     }
 
-    private static Chart chart(Plan plan, PastView past, List<Instant> instants) {
+    private static Chart chart(Plan plan, MetricHistoryView past, List<Instant> instants) {
         List<Chart.Series> series = new ArrayList<>();
         boolean isKnown = false;
         for (Figure figure : plan.figures()) {

@@ -6,7 +6,7 @@ import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.PageClient;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.Rate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,7 +80,7 @@ class ListsAndChartsTest extends AdminTest {
         received.set(30, null);
         NODE.shows(
                 "/past/connection?vhost=&name=c1&levels=&rates=recv_oct%2Csend_oct&age=3600&step=60",
-                new PastView(Map.of("recv_oct", received)));
+                new MetricHistoryView(Map.of("recv_oct", received)));
         String page = page("/connections/c1?span=1+hour");
         assertThat(page)
                 .contains("Data rates, now: From client 2.5 kB/s; To client –")

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import java.util.UUID;
 
 /**

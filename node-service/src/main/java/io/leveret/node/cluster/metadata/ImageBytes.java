@@ -3,6 +3,7 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.ImageCodec;

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.NodeRole;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.Retention;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.setaside.SetAside;

@@ -1,10 +1,10 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.OnlyCopy;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;

@@ -1,6 +1,6 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.definition.Terms;
+import io.leveret.model.definition.ErlangText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class Limits {
             return List.of("the limits of a vhost are the parameter 'limits', so '" + parameter + "' has no effect");
         }
         if (!(limits instanceof Map<?, ?> map)) {
-            return List.of("limits must be an object such as {\"max-queues\": 100}, and are " + Terms.of(limits));
+            return List.of("limits must be an object such as {\"max-queues\": 100}, and are " + ErlangText.of(limits));
         }
         return faults(OF_VHOSTS, map);
     }
@@ -34,9 +34,9 @@ public final class Limits {
         List<String> faults = new ArrayList<>();
         new TreeMap<Object, @Nullable Object>(map).forEach((name, value) -> {
             if (!known.contains(String.valueOf(name))) {
-                faults.add("Unrecognised terms [{" + Terms.of(name) + "," + Terms.of(value) + "}] in limits");
+                faults.add("Unrecognised terms [{" + ErlangText.of(name) + "," + ErlangText.of(value) + "}] in limits");
             } else if (!isLimit(value)) {
-                faults.add(name + " should be a number, actually was " + Terms.of(value));
+                faults.add(name + " should be a number, actually was " + ErlangText.of(value));
             }
         });
         return faults;

@@ -2,7 +2,7 @@ package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
-import io.leveret.model.view.PastView;
+import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.Window;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Answer;
@@ -35,7 +35,7 @@ public final class MetricHistoryResource {
     }
 
     private Answer everywhere(ControlRequest request) {
-        PastView past = here(request);
+        MetricHistoryView past = here(request);
         NodeName self = resources.scope().store().localNode();
         List<NodeName> others = resources.scope().store().cluster().nodes().values().stream()
                 .filter(node -> node.isLive() && !node.name().equals(self))
@@ -47,12 +47,12 @@ public final class MetricHistoryResource {
                                 PercentEncoding.encode(each.getKey()) + "=" + PercentEncoding.encode(each.getValue()))
                         .collect(Collectors.joining("&", "?", ""));
         for (JsonNode answer : resources.cluster().glances(others, path).values()) {
-            past = past.with(Json.convert(answer, PastView.class), kind(request));
+            past = past.with(Json.convert(answer, MetricHistoryView.class), kind(request));
         }
         return Answer.of(past);
     }
 
-    private PastView here(ControlRequest request) {
+    private MetricHistoryView here(ControlRequest request) {
         Map<String, String> query = request.query();
         MetricHistory past;
         try {
@@ -69,11 +69,11 @@ public final class MetricHistoryResource {
         Map<String, List<@Nullable Double>> figures = new LinkedHashMap<>();
         names(query, "levels").forEach(name -> figures.put(name, past.levels(name)));
         names(query, "rates").forEach(name -> figures.put(name, past.rates(name)));
-        return new PastView(figures);
+        return new MetricHistoryView(figures);
     }
 
-    private static PastView.Kind kind(ControlRequest request) {
-        return Stream.of(PastView.Kind.values())
+    private static MetricHistoryView.Kind kind(ControlRequest request) {
+        return Stream.of(MetricHistoryView.Kind.values())
                 .filter(kind -> kind.word().equals(request.part("kind")))
                 .findFirst()
                 .orElseThrow(ControlRefusal::notFound);

@@ -158,7 +158,7 @@ public final class OverviewResource {
                 node.isLive() && (isSelf || report != null),
                 List.of(),
                 figures,
-                node.isWitness() ? "witness" : "broker",
+                node.role(),
                 report == null ? null : report.version(),
                 node.name().equals(scope.store().raftLeader()),
                 report != null && report.isPaused(),

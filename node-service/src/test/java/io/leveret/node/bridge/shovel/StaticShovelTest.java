@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;

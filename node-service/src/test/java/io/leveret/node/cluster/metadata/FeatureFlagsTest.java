@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

@@ -4,6 +4,7 @@ import static io.leveret.node.cluster.metadata.Scenario.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;

@@ -4,6 +4,7 @@ import static io.leveret.node.cluster.metadata.Scenario.n;
 import static io.leveret.node.cluster.metadata.Scenario.q;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.model.NodeRole;
 import io.leveret.node.cluster.metadata.Retention.Stored;
 import io.leveret.node.cluster.metadata.Retention.Verdict;
 import java.util.List;

@@ -4,12 +4,12 @@ import static io.leveret.node.cluster.placement.Scene.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.LeaderMoves;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.runtime.ManualExecutor;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.leveret.node.control.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.NodeRole;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.NodeRole;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.List;
 import java.util.Set;

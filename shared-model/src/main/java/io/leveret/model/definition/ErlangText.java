@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats values as Erlang terms, as the error messages of RabbitMQ do. */
-public final class Terms {
-    private Terms() {}
+public final class ErlangText {
+    private ErlangText() {}
 
     /** The value as an Erlang term: {@code <<"x">>} for a text. */
     public static String of(@Nullable Object value) {
@@ -18,7 +18,7 @@ public final class Terms {
             return "<<\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\">>";
         }
         if (value instanceof List<?> list) {
-            return list.stream().map(Terms::of).collect(Collectors.joining(",", "[", "]"));
+            return list.stream().map(ErlangText::of).collect(Collectors.joining(",", "[", "]"));
         }
         if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()

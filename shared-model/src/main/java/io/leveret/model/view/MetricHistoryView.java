@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param figures a value for each step, the oldest first; null where the figure is not known. The last step ends now.
  */
-public record PastView(Map<String, List<@Nullable Double>> figures) {
+public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
     /** The objects whose past the nodes keep. */
     public enum Kind {
         QUEUE,
@@ -31,10 +31,10 @@ public record PastView(Map<String, List<@Nullable Double>> figures) {
      * Joins the answers of two nodes to one question. Each node counts its own publishes to an exchange, so these add
      * up. Other objects are on one node at a time, but two nodes know the step in which a queue has moved.
      */
-    public PastView with(PastView other, Kind kind) {
+    public MetricHistoryView with(MetricHistoryView other, Kind kind) {
         Map<String, List<@Nullable Double>> joined = new LinkedHashMap<>(figures);
         other.figures.forEach((name, values) -> joined.merge(name, values, (a, b) -> joined(a, b, kind)));
-        return new PastView(joined);
+        return new MetricHistoryView(joined);
     }
 
     private static List<@Nullable Double> joined(

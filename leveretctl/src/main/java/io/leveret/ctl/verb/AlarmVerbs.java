@@ -1,0 +1,71 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands that list resource alarms, or fail while one is in effect. */
+final class AlarmVerbs {
+    private AlarmVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                        "alarms",
+                        Group.MONITORING,
+                        "Lists resource alarms (local or cluster-wide)",
+                        AlarmVerbs::alarms),
+                Verb.of(
+                        "check_alarms",
+                        Group.MONITORING,
+                        "Health check that exits with a non-zero code if any alarm is in effect anywhere in the cluster",
+                        call -> checkAlarms(call, true)),
+                Verb.of(
+                        "check_local_alarms",
+                        Group.MONITORING,
+                        "Health check that exits with a non-zero code if an alarm is in effect on the node",
+                        call -> checkAlarms(call, false)));
+    }
+
+    private static void alarms(Call call) {
+        JsonNode alarms = HealthVerbs.check(call, "alarms").body().path("alarms");
+        call.say("Asking node " + call.node() + " to report any known resource alarms ...");
+        if (call.isJson()) {
+            ObjectNode object = HealthVerbs.result(call);
+            object.set("alarms", alarms.isArray() ? alarms : Texts.NODES.arrayNode());
+            call.print(object);
+        } else if (alarms.isEmpty()) {
+            call.print(noAlarms(call, true));
+        } else {
+            sentences(alarms).forEach(call::print);
+        }
+    }
+
+    private static void checkAlarms(Call call, boolean isEverywhere) {
+        JsonNode alarms = HealthVerbs.check(call, isEverywhere ? "alarms" : "local-alarms")
+                .body()
+                .path("alarms");
+        call.say("Asking node " + call.node() + " to report any local resource alarms ...");
+        if (!alarms.isEmpty()) {
+            String text = String.join("\n", sentences(alarms));
+            throw isEverywhere
+                    ? new CtlFailure(CtlFailure.UNAVAILABLE, text)
+                    : CtlFailure.error(CtlFailure.UNAVAILABLE, text);
+        }
+        call.tell(noAlarms(call, isEverywhere), HealthVerbs.result(call));
+    }
+
+    private static List<String> sentences(JsonNode alarms) {
+        return alarms.values().stream().map(AlarmLines::sentence).sorted().toList();
+    }
+
+    private static String noAlarms(Call call, boolean isEverywhere) {
+        return "Node " + call.node() + " reported no "
+                + (isEverywhere ? "alarms, local or clusterwide" : "local alarms");
+    }
+}
