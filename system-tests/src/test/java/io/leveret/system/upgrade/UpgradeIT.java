@@ -74,7 +74,11 @@ class UpgradeIT {
             // A new mirror takes over from an old leader, and reads a journal that was not closed.
             cluster.kill(2);
             startAs(PRESENT, 2);
+            // The load would make each start of the admin several times as long.
+            load.stopPublishing();
             expectMixed(formerFlags);
+            load.resumePublishing();
+            awaitLoad();
             // The way back is open while an old node keeps the new flags off.
             cluster.kill(1);
             startAs(former, 1);
@@ -113,6 +117,10 @@ class UpgradeIT {
         cluster.policy("changing", "^single", "{\"max-length\":" + (KEPT_MESSAGES + kept.size()) + "}");
         BUSY.forEach(each -> cluster.awaitInSync(each, NODES - 1));
         kept.stream().filter(each -> each.startsWith("all")).forEach(each -> cluster.awaitInSync(each, NODES - 1));
+        awaitLoad();
+    }
+
+    private void awaitLoad() {
         long before = history.confirmed();
         await().until(() -> history.confirmed() > before + 1_000);
     }

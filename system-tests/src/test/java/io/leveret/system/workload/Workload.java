@@ -29,6 +29,10 @@ public final class Workload implements AutoCloseable {
         publishers.forEach(LoadPublisher::stopPublishing);
     }
 
+    public void resumePublishing() {
+        publishers.forEach(each -> each.stopAfter(Long.MAX_VALUE));
+    }
+
     /** Whether all publishes on open connections have an answer. */
     public boolean isAnswered() {
         return publishers.stream().allMatch(LoadPublisher::isAnswered);
