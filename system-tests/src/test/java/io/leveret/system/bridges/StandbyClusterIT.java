@@ -46,7 +46,9 @@ class StandbyClusterIT {
             int followed = BATCH * followed(passive);
             assertThat(passive.ctl(1, "standby", "status").out()).contains("messages_waiting", "lag_seconds");
             Cluster.Output promote = passive.ctl(1, "standby", "promote");
-            assertThat(promote.out()).as("%s", promote).contains("Virtual host '/' is active.", "Replication lag at promotion");
+            assertThat(promote.out())
+                    .as("%s", promote)
+                    .contains("Virtual host '/' is active.", "Replication lag at promotion");
             Cluster.Output again = passive.ctl(1, "standby", "promote");
             assertThat(again.err()).as("%s", again).contains("it is already active");
 

@@ -49,8 +49,11 @@ class LeakIT {
     /** Allows for statistics. A leak would keep an object for each channel or for each connection. */
     private static final long OBJECTS_GROWTH_MAX = CONNECTIONS / 10;
 
-    /** The routes of the last messages are remembered, and they name queues. */
-    private static final String REMEMBERED = "io.leveret.model.QueueName";
+    /**
+     * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five minutes,
+     * and a slower run has more samples.
+     */
+    private static final String REMEMBERED = "io.leveret.(model.QueueName|node.metrics.(Readings.+|Series))";
 
     private static final int HANDLES_GROWTH_MAX = 8;
 
@@ -79,7 +82,7 @@ class LeakIT {
         Map<String, Long> grownSince(Held before) {
             Map<String, Long> grown = new TreeMap<>(objects);
             grown.replaceAll((name, count) -> count - before.objects.getOrDefault(name, 0L));
-            grown.remove(REMEMBERED);
+            grown.keySet().removeIf(name -> name.matches(REMEMBERED));
             grown.values().removeIf(growth -> growth <= OBJECTS_GROWTH_MAX);
             return grown;
         }

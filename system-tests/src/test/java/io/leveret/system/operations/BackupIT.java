@@ -102,7 +102,9 @@ class BackupIT {
         }
 
         ctl("set_disk_free_limit", "1000000GB");
-        Output refused = cluster.ctl(1, "restore", first.toString(), "--timeout", "2");
+        // The restore waits so long for each queue. It is also the limit of each request, which a busy machine must
+        // meet.
+        Output refused = cluster.ctl(1, "restore", first.toString(), "--timeout", "5");
         assertThat(refused.code()).isNotZero();
         assertThat(refused.err()).contains("incomplete in 5 of 5 queues", "publishers are blocked");
         ctl("set_disk_free_limit", "1");

@@ -138,6 +138,7 @@ class StandbyIT {
             case KILL -> pair.kill(active);
             case FREEZE -> pair.signal(active, "STOP");
             case HANGING_DISK -> pair.hang(active, true);
+            default -> throw new IllegalArgumentException(strike.name());
         }
     }
 
