@@ -8,13 +8,17 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.control.definitions.StartDefinitions;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.runtime.SystemClock;
+import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.standby.StandbySettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,6 +45,17 @@ class NodeConfigTest {
             return StartDefinitions.read(Files.writeString(files.resolve("definitions.json"), json));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void theConsumerTimeoutReachesTheAmqpServer() throws IOException {
+        NodeConfig config =
+                NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_CONSUMER_TIMEOUT_SECONDS", "20"));
+        NodeIdentity identity = NodeIdentity.raise(files, new SecureRandomness(), new SystemClock());
+        try (WorkerPool handshakes = new WorkerPool("tls", 1, 1)) {
+            AmqpServerConfig amqp = PartSettings.of(config, files, "1", null).amqp(identity, handshakes);
+            assertThat(amqp.settleTimeoutMillis()).isEqualTo(20_000);
         }
     }
 
