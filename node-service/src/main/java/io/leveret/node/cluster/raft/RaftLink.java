@@ -344,10 +344,28 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     /** Changes the list of voters. Waits for some seconds at most. */
     void vote(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) throws IOException {
-        RaftClientReply reply = call(change(leader, current, next));
+        RaftClientReply reply;
+        try {
+            reply = call(change(leader, current, next));
+        } catch (IOException e) {
+            if (isStuckLeader(e)) {
+                LOG.warn("the Raft leader {} accepts no change of voters, so it is asked to step down", leader);
+                call(new TransferLeadershipRequest(
+                        client, leader, groupId, calls.incrementAndGet(), null, STEP_DOWN_MILLIS_MAX));
+            }
+            throw e;
+        }
         if (!reply.isSuccess()) {
             throw new IOException("the voters were not changed", reply.getException());
         }
+    }
+
+    /**
+     * A fault of Ratis: a leader that still sends its log to a former member fails halfway when that node joins again.
+     * It keeps the request as pending, and fails this assertion for every later one until its term ends.
+     */
+    private static boolean isStuckLeader(IOException refusal) {
+        return String.valueOf(refusal.getMessage()).endsWith(IllegalStateException.class.getName());
     }
 
     /** Removes one of the voters. Only for the Raft leader. */
