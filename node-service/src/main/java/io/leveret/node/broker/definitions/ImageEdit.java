@@ -17,7 +17,9 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.DefinitionsImage.TopicKey;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,9 @@ final class ImageEdit {
     private final List<QueueDefinition> queuesDeleted = new ArrayList<>();
     private final List<BindingDefinition> bindingsAdded = new ArrayList<>();
     private final List<BindingDefinition> bindingsRemoved = new ArrayList<>();
+    /** Auto-delete exchanges that have lost their last binding. A chain of them can be deeper than any stack. */
+    private final Deque<ExchangeName> unbound = new ArrayDeque<>();
+
     final Set<VhostName> policiesChanged = new LinkedHashSet<>();
     final Set<UserName> accessChanged = new LinkedHashSet<>();
     boolean hasParameters;
@@ -171,16 +176,27 @@ final class ImageEdit {
 
     /** Deletes an exchange with all its bindings, and auto-delete exchanges that thereby lose their last binding. */
     void deleteExchange(ExchangeName name) {
+        dropExchange(name);
+        dropUnbound();
+    }
+
+    private void dropUnbound() {
+        for (ExchangeName next = unbound.poll(); next != null; next = unbound.poll()) {
+            dropExchange(next);
+        }
+    }
+
+    private void dropExchange(ExchangeName name) {
         ExchangeDefinition exchange = exchange(name);
         if (exchange == null) {
             return;
         }
         exchanges = minus(exchanges, name.vhost(), name.value());
         exchangesDeleted.add(exchange);
-        bindingsFrom(name).forEach(this::removeBinding);
-        bindingsTo(Target.of(name)).forEach(this::removeBinding);
+        bindingsFrom(name).forEach(this::dropBinding);
+        bindingsTo(Target.of(name)).forEach(this::dropBinding);
         if (DelayQueue.isNeededBy(exchange)) {
-            deleteQueue(DelayQueue.name(name));
+            dropQueue(DelayQueue.name(name));
         }
     }
 
@@ -198,6 +214,12 @@ final class ImageEdit {
      * @return false if there is no such queue
      */
     boolean deleteQueue(QueueName name) {
+        boolean wasThere = dropQueue(name);
+        dropUnbound();
+        return wasThere;
+    }
+
+    private boolean dropQueue(QueueName name) {
         QueueDefinition queue = queue(name);
         if (queue == null) {
             return false;
@@ -205,7 +227,7 @@ final class ImageEdit {
         queues = minus(queues, name.vhost(), name.value());
         owners = owners.minus(name);
         queuesDeleted.add(queue);
-        bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::removeBinding);
+        bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::dropBinding);
         return true;
     }
 
@@ -240,6 +262,12 @@ final class ImageEdit {
      * @return false if there is no such binding
      */
     boolean removeBinding(BindingDefinition binding) {
+        boolean wasThere = dropBinding(binding);
+        dropUnbound();
+        return wasThere;
+    }
+
+    private boolean dropBinding(BindingDefinition binding) {
         TreePSet<BindingDefinition> from = bindingsFrom(binding.source());
         if (!from.contains(binding)) {
             return false;
@@ -252,7 +280,7 @@ final class ImageEdit {
         bindingsRemoved.add(binding);
         ExchangeDefinition source = exchange(binding.source());
         if (source != null && source.isAutoDelete() && fromLeft.isEmpty()) {
-            deleteExchange(source.name());
+            unbound.add(source.name());
         }
         return true;
     }
