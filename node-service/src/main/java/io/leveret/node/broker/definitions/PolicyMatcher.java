@@ -12,7 +12,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ public final class PolicyMatcher {
             .reversed()
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
+    private final Consumer<String> warnings;
     private final List<Row> policies;
     private final List<Row> operatorPolicies;
 
@@ -37,9 +41,18 @@ public final class PolicyMatcher {
     /**
      * Compiles the policies of one vhost.
      *
-     * @param policies those with an invalid pattern match nothing
+     * @param policies those that cannot be used match nothing: see {@link PolicyFaults}
      */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
+        this(policies, operatorPolicies, warning -> {});
+    }
+
+    /** @param warnings hears once of each policy whose pattern is too costly for a name */
+    PolicyMatcher(
+            Collection<PolicyDefinition> policies,
+            Collection<PolicyDefinition> operatorPolicies,
+            Consumer<String> warnings) {
+        this.warnings = warnings;
         this.policies = rows(policies);
         this.operatorPolicies = rows(operatorPolicies);
     }
@@ -85,7 +98,7 @@ public final class PolicyMatcher {
         List<PolicyDefinition> matching = new ArrayList<>();
         for (Row row : policies) {
             boolean isCovered = queue.isQuorum() ? row.isForQuorumQueues() : row.isForClassicQueues();
-            if (isCovered && row.pattern.isIn(queue.name().value())) {
+            if (isCovered && matches(row, queue.name().value())) {
                 matching.add(row.policy);
             }
         }
@@ -100,13 +113,22 @@ public final class PolicyMatcher {
         return merged.computeIfAbsent(names, first -> EffectivePolicy.merge(policy, operatorPolicy));
     }
 
-    private static @Nullable PolicyDefinition first(List<Row> rows, String name, Predicate<Row> covers) {
+    private @Nullable PolicyDefinition first(List<Row> rows, String name, Predicate<Row> covers) {
         for (Row row : rows) {
-            if (covers.test(row) && row.pattern.isIn(name)) {
+            if (covers.test(row) && matches(row, name)) {
                 return row.policy;
             }
         }
         return null;
+    }
+
+    private boolean matches(Row row, String name) {
+        Optional<Boolean> isFound = row.pattern.search(name);
+        if (isFound.isEmpty() && !row.hasWarned.getAndSet(true)) {
+            warnings.accept("policy '" + row.policy.name() + "' of vhost '" + row.policy.vhost() + "': "
+                    + PolicyFaults.tooCostly(name));
+        }
+        return isFound.orElse(false);
     }
 
     private static List<Row> rows(Collection<PolicyDefinition> policies) {
@@ -115,9 +137,9 @@ public final class PolicyMatcher {
             try {
                 boolean isForClassicQueues = policy.applyTo().coversClassicQueues()
                         && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
-                rows.add(new Row(policy, BoundedPattern.compile(policy.pattern()), isForClassicQueues));
+                rows.add(new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues, new AtomicBoolean()));
             } catch (IllegalArgumentException e) {
-                // The pattern is invalid here, and was valid in another version. It matches nothing.
+                // Another version has accepted the policy.
                 continue;
             }
         }
@@ -130,7 +152,8 @@ public final class PolicyMatcher {
     }
 
     /** A policy with its compiled pattern. */
-    private record Row(PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues) {
+    private record Row(
+            PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues, AtomicBoolean hasWarned) {
         boolean isForQuorumQueues() {
             return policy.applyTo().coversQuorumQueues();
         }

@@ -7,6 +7,7 @@ import io.leveret.model.definition.QueueDefinition;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Compiled policies. They are compiled again when a policy of their vhost changes. Any thread. Bound: one entry per
@@ -14,6 +15,17 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PolicyMatchers {
     private final Map<VhostName, Compiled> byVhost = new ConcurrentHashMap<>();
+
+    private final Consumer<String> warnings;
+
+    public PolicyMatchers() {
+        this(warning -> {});
+    }
+
+    /** @param warnings hears of policies whose pattern is too costly for a name, once after each change of policies */
+    public PolicyMatchers(Consumer<String> warnings) {
+        this.warnings = warnings;
+    }
 
     private record Compiled(
             SortedMap<String, PolicyDefinition> policies,
@@ -39,7 +51,9 @@ public final class PolicyMatchers {
                 || !compiled.policies().equals(policies)
                 || !compiled.operatorPolicies().equals(operatorPolicies)) {
             compiled = new Compiled(
-                    policies, operatorPolicies, new PolicyMatcher(policies.values(), operatorPolicies.values()));
+                    policies,
+                    operatorPolicies,
+                    new PolicyMatcher(policies.values(), operatorPolicies.values(), warnings));
             byVhost.keySet().retainAll(image.vhosts().keySet());
             byVhost.put(vhost, compiled);
         }

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens, configures and closes the replicas that the metadata assigns to this node, and tells each replica its
@@ -22,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * Owned by one executor, which applies the metadata in the order of its log.
  */
 final class AssignedReplicas {
+    private static final Logger LOG = LoggerFactory.getLogger(AssignedReplicas.class);
+
     private final NodeName self;
     private final ReplicaContext context;
     private final ReplicaRegistry replicas;
     private final List<ReplicaLoop> loops;
-    private final PolicyMatchers policies = new PolicyMatchers();
+    private final PolicyMatchers policies = new PolicyMatchers(LOG::warn);
     /** Replicas that were read back from the journal and are not open yet, by generation. */
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
 
