@@ -14,6 +14,7 @@ import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
@@ -165,6 +166,11 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     /** Records this node as down, as the other nodes do when they have no contact with it. */
     public void giveUp() {
         store.propose(new ClusterCommand.NodeDown(store.localNode(), store.boot()));
+    }
+
+    /** Makes a change for which there is no route. */
+    public void define(DefinitionChange change) {
+        store.submit(change).toCompletableFuture().join();
     }
 
     /** Checks the status of a reply. */

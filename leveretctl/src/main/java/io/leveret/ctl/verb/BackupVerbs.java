@@ -12,6 +12,7 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.definition.QueueKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ final class BackupVerbs {
                 .<JsonNode>map(each -> Texts.NODES
                         .objectNode()
                         .put("vhost", each.path("vhost").asString(""))
-                        .put("name", "amq.delayed." + each.path("name").asString("")))
+                        .put("name", QueueKind.DELAY_PREFIX + each.path("name").asString("")))
                 .toList();
     }
 

@@ -54,6 +54,10 @@ final class Bridge {
         @Nullable
         String followDefinitions(BridgePlan plan);
 
+        /** Why the rights of its author do not let the bridge run now; null if they do. */
+        @Nullable
+        String refusal(BridgePlan plan);
+
         /** The addresses in random order. */
         List<BrokerAddress> shuffled(List<BrokerAddress> addresses);
 
@@ -227,6 +231,7 @@ final class Bridge {
         private int secondsToDefinitions = DEFINITIONS_SECONDS;
 
         void open() throws BridgeException {
+            checkRights();
             String fault = followDefinitions();
             BrokerAddress to = first(plan.to().addresses(), address -> {
                 target = ends.target(plan, address);
@@ -254,6 +259,13 @@ final class Bridge {
             }
         }
 
+        private void checkRights() throws BridgeException {
+            String refusal = ends.refusal(plan);
+            if (refusal != null) {
+                throw new BridgeException(refusal);
+            }
+        }
+
         /** @return why definitions do not follow; null when they do, or need not. Messages go on in any case */
         private @Nullable String followDefinitions() {
             takenBeforeDefinitions = lag.taken();
@@ -277,6 +289,7 @@ final class Bridge {
         /** Runs on the bridge's thread, once a second. */
         private void measureLag() {
             try {
+                checkRights();
                 long now = clock.currentTimeMillis();
                 long waiting = Objects.requireNonNull(source).waiting();
                 progress.behind(waiting + lag.underWay(), lag.sample(now, waiting));
@@ -369,6 +382,11 @@ final class Bridge {
         @Override
         public void taken(SourceMessage message) {
             here(it -> {
+                String refusal = ends.refusal(plan);
+                if (refusal != null) {
+                    fail(this, refusal);
+                    return;
+                }
                 lag.add();
                 Message stamped = Objects.requireNonNull(stamp).on(message, clock.currentTimeMillis());
                 if (stamped == null) {

@@ -363,6 +363,11 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         }
 
         @Override
+        public @Nullable String refusal(BridgePlan plan) {
+            return new BridgeRights(node.permissions()).refusal(plan);
+        }
+
+        @Override
         public List<BrokerAddress> shuffled(List<BrokerAddress> addresses) {
             List<BrokerAddress> order = new ArrayList<>(addresses);
             for (int i = order.size(); i > 1; i--) {

@@ -1,6 +1,7 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.message.Message;
@@ -77,6 +78,9 @@ final class LocalTarget implements Target, Publisher {
         String queue = plan.to().queue();
         String exchange = plan.to().exchange();
         if (queue != null) {
+            if (QueueKind.of(queue).isInternal()) {
+                throw new BridgeException("queue '" + queue + "' is internal: only the broker publishes to it");
+            }
             topology.declareIfMissing(
                     new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
             handle = LocalBroker.await(found.openQueue(queue, ""));

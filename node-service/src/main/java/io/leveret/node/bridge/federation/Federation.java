@@ -1,11 +1,13 @@
 package io.leveret.node.bridge.federation;
 
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.Planner;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The federation links that policies ask for. A policy names one upstream, a set of them, or a pattern for their names; the
@@ -121,27 +124,39 @@ public final class Federation implements Planner {
             String set = policy.text(PolicyKeys.FEDERATION_UPSTREAM_SET);
             String pattern = policy.text(PolicyKeys.FEDERATION_UPSTREAM_PATTERN);
             if (one != null) {
-                add(found, one, Map.of());
+                add(found, one);
             } else if (set != null) {
                 ParameterDefinition members = image.parameter(vhost, UpstreamReader.SET, set);
                 if (members != null && members.value() instanceof List<?> entries) {
                     entries.forEach(each -> {
                         Map<?, ?> entry = (Map<?, ?>) each;
-                        add(found, String.valueOf(entry.get(UpstreamReader.NAME)), entry);
+                        add(found, String.valueOf(entry.get(UpstreamReader.NAME)), entry, members.creator());
                     });
                 } else if (set.equals(ALL)) {
-                    byName.keySet().forEach(name -> add(found, name, Map.of()));
+                    byName.keySet().forEach(name -> add(found, name));
                 }
             } else if (pattern != null) {
                 BoundedPattern compiled = BoundedPattern.compile(pattern);
-                byName.keySet().stream().filter(compiled::isIn).forEach(name -> add(found, name, Map.of()));
+                byName.keySet().stream().filter(compiled::isIn).forEach(name -> add(found, name));
             }
             return found;
         }
 
-        private void add(List<Upstream> found, String name, Map<?, ?> overrides) {
+        private void add(List<Upstream> found, String name) {
+            add(found, name, Map.of(), null);
+        }
+
+        private void add(List<Upstream> found, String name, Map<?, ?> overrides, @Nullable UserName authorOfSet) {
             ParameterDefinition parameter = byName.get(name);
-            Upstream upstream = parameter == null ? null : UpstreamReader.read(parameter, overrides);
+            if (parameter == null) {
+                return;
+            }
+            UserName author = parameter.creator();
+            boolean isChoosing = overrides.containsKey("exchange") || overrides.containsKey("queue");
+            // As in RabbitMQ, an administrator can federate a vhost without having permissions in it.
+            UserName writer = author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR) ? null : author;
+            Upstream upstream = UpstreamReader.read(
+                    parameter, overrides, new Upstream.Authors(author, isChoosing ? authorOfSet : null, writer));
             if (upstream != null) {
                 found.add(upstream);
             }

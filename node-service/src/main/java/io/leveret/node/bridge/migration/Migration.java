@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.UserName;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedAtMillis since 1970
  * @param held parameters of the other cluster that are added when the migration is finished, with the members of a
  *     definitions file: shovels and federation upstreams would otherwise work in both clusters at a time
+ * @param author the administrator who gave the last command; null for the operator
  */
 public record Migration(
         String source,
@@ -25,7 +27,8 @@ public record Migration(
         boolean isBack,
         List<String> draining,
         long startedAtMillis,
-        List<Map<String, Object>> held) {
+        List<Map<String, Object>> held,
+        @Nullable UserName author) {
     /** The name of the global parameter. */
     public static final String PARAMETER = "leveret-migration";
 
@@ -35,6 +38,7 @@ public record Migration(
     private static final String DRAINING = "draining";
     private static final String STARTED_AT = "started-at";
     private static final String HELD = "held";
+    private static final String AUTHOR = "author";
 
     /** The migration of this cluster; null when there is none. */
     public static @Nullable Migration of(DefinitionsImage image) {
@@ -53,7 +57,8 @@ public record Migration(
                 Boolean.TRUE.equals(value.get(IS_BACK)),
                 texts(value, DRAINING),
                 value.get(STARTED_AT) instanceof Number millis ? millis.longValue() : 0,
-                held);
+                held,
+                value.get(AUTHOR) instanceof String name && !name.isEmpty() ? new UserName(name) : null);
     }
 
     private static List<?> list(Map<?, ?> value, String member) {
@@ -67,12 +72,20 @@ public record Migration(
     /** The value of the global parameter. */
     public Object toValue() {
         return Map.of(
-                SOURCE, source,
-                BROKERS, brokers,
-                IS_BACK, isBack,
-                DRAINING, draining,
-                STARTED_AT, startedAtMillis,
-                HELD, held);
+                SOURCE,
+                source,
+                BROKERS,
+                brokers,
+                IS_BACK,
+                isBack,
+                DRAINING,
+                draining,
+                STARTED_AT,
+                startedAtMillis,
+                HELD,
+                held,
+                AUTHOR,
+                author == null ? "" : author.value());
     }
 
     /** All messages of matching queues are taken, too. */
@@ -81,12 +94,17 @@ public record Migration(
         if (!patterns.contains(pattern)) {
             patterns.add(pattern);
         }
-        return new Migration(source, brokers, isBack, List.copyOf(patterns), startedAtMillis, held);
+        return new Migration(source, brokers, isBack, List.copyOf(patterns), startedAtMillis, held, author);
     }
 
     /** Messages go the other way from now on, first only on demand. */
     public Migration turned(boolean isBackNow) {
-        return new Migration(source, brokers, isBackNow, List.of(), startedAtMillis, held);
+        return new Migration(source, brokers, isBackNow, List.of(), startedAtMillis, held, author);
+    }
+
+    /** The same migration with another author. */
+    public Migration by(@Nullable UserName user) {
+        return new Migration(source, brokers, isBack, draining, startedAtMillis, held, user);
     }
 
     /** Without addresses, because those have passwords. */

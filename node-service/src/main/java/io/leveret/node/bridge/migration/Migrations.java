@@ -44,7 +44,7 @@ public final class Migrations implements Planner {
                             name.equals(TEST_QUEUE) || draining.stream().anyMatch(pattern -> pattern.isIn(name));
                     plans.put(
                             TASK_PREFIX + vhost + '\0' + name,
-                            new MigrationLink(each, there, migration.isBack(), isDraining));
+                            new MigrationLink(each, there, migration.isBack(), isDraining, migration.author()));
                 }
             }
         }

@@ -43,6 +43,11 @@ public final class Permissions {
         return definitions.image().permission(user, vhost) != null;
     }
 
+    /** Whether the user exists, and has this tag. */
+    boolean hasTag(UserName user, String tag) {
+        return definitions.image().hasTag(user, tag);
+    }
+
     /** The number of connections that a user may have at a time; negative: no limit. */
     public long connectionsMax(UserName user) {
         return limit(definitions.image().userLimits(user), CONNECTIONS);

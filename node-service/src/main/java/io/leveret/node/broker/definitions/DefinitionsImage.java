@@ -11,6 +11,7 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -46,6 +47,7 @@ public final class DefinitionsImage {
     final TreePMap<String, Object> globalParameters;
     final TreePMap<VhostName, TreePMap<String, ExchangeDefinition>> exchanges;
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues;
+    final TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues;
     final TreePMap<QueueName, QueueOwner> owners;
     final TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource;
     final TreePMap<Target, TreePSet<BindingDefinition>> byDestination;
@@ -62,6 +64,7 @@ public final class DefinitionsImage {
         this.globalParameters = edit.globalParameters;
         this.exchanges = edit.exchanges;
         this.queues = edit.queues;
+        this.internalQueues = edit.internalQueues;
         this.owners = edit.owners;
         this.bySource = edit.bySource;
         this.byDestination = edit.byDestination;
@@ -100,6 +103,12 @@ public final class DefinitionsImage {
 
     public @Nullable UserDefinition user(UserName name) {
         return users.get(name);
+    }
+
+    /** Whether the user exists, and has this tag. */
+    public boolean hasTag(UserName name, String tag) {
+        UserDefinition user = users.get(name);
+        return user != null && user.tags().contains(tag);
     }
 
     /** All users by name. */
@@ -169,12 +178,23 @@ public final class DefinitionsImage {
     }
 
     public @Nullable QueueDefinition queue(QueueName name) {
-        return in(queues, name.vhost()).get(name.value());
+        return in(QueueKind.of(name).isInternal() ? internalQueues : queues, name.vhost())
+                .get(name.value());
     }
 
-    /** The queues of a vhost by name. */
+    /** The ordinary queues of a vhost by name. */
     public SortedMap<String, QueueDefinition> queues(VhostName vhost) {
         return in(queues, vhost);
+    }
+
+    /** The internal queues of a vhost by name. */
+    public SortedMap<String, QueueDefinition> internalQueues(VhostName vhost) {
+        return in(internalQueues, vhost);
+    }
+
+    /** The queues of all kinds, for what concerns their replicas and policies. */
+    public SortedMap<String, QueueDefinition> allQueues(VhostName vhost) {
+        return in(queues, vhost).plusAll(in(internalQueues, vhost));
     }
 
     /** The owner of an exclusive queue; null for other or unknown queues. */

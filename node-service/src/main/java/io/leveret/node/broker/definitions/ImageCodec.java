@@ -3,12 +3,14 @@ package io.leveret.node.broker.definitions;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.DefinitionsImage.TopicKey;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -42,7 +44,10 @@ public final class ImageCodec {
             FieldValues.write(to, entry.getValue());
         });
         nested(out, image.exchanges, Records::write);
-        nested(out, image.queues, (to, queue) -> {
+        List<QueueDefinition> queues = image.vhosts.keySet().stream()
+                .flatMap(vhost -> image.allQueues(vhost).values().stream())
+                .toList();
+        all(out, queues, (to, queue) -> {
             Records.write(to, queue);
             Records.write(to, image.owners.get(queue.name()));
         });

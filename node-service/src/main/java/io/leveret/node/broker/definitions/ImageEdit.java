@@ -11,6 +11,7 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -44,6 +45,7 @@ final class ImageEdit {
     TreePMap<String, Object> globalParameters = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, ExchangeDefinition>> exchanges = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues = TreePMap.empty();
+    TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues = TreePMap.empty();
     TreePMap<QueueName, QueueOwner> owners = TreePMap.empty();
     TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource = TreePMap.empty();
     TreePMap<Target, TreePSet<BindingDefinition>> byDestination = TreePMap.empty();
@@ -78,6 +80,7 @@ final class ImageEdit {
         globalParameters = from.globalParameters;
         exchanges = from.exchanges;
         queues = from.queues;
+        internalQueues = from.internalQueues;
         owners = from.owners;
         bySource = from.bySource;
         byDestination = from.byDestination;
@@ -119,7 +122,7 @@ final class ImageEdit {
     }
 
     void deleteVhost(VhostName name) {
-        DefinitionsImage.in(queues, name).values().forEach(queue -> deleteQueue(queue.name()));
+        in(queues, name).plusAll(in(internalQueues, name)).values().forEach(queue -> deleteQueue(queue.name()));
         // The deletion of an earlier exchange may have deleted this one, too.
         for (ExchangeDefinition exchange : DefinitionsImage.in(exchanges, name).values()) {
             deleteExchange(exchange.name());
@@ -160,12 +163,17 @@ final class ImageEdit {
 
     @Nullable
     QueueDefinition queue(QueueName name) {
-        return in(queues, name.vhost()).get(name.value());
+        return queuesLike(name.vhost(), name.value()).get(name.value());
+    }
+
+    /** The ordinary or the internal queues of a vhost, as the name says. */
+    private TreePMap<String, QueueDefinition> queuesLike(VhostName vhost, String name) {
+        return in(QueueKind.of(name).isInternal() ? internalQueues : queues, vhost);
     }
 
     boolean exists(Target target) {
         return target.kind() == Kind.QUEUE
-                ? in(queues, target.vhost()).containsKey(target.name())
+                ? queuesLike(target.vhost(), target.name()).containsKey(target.name())
                 : in(exchanges, target.vhost()).containsKey(target.name());
     }
 
@@ -201,7 +209,12 @@ final class ImageEdit {
     }
 
     void addQueue(QueueDefinition queue, @Nullable QueueOwner owner) {
-        queues = plus(queues, queue.name().vhost(), queue.name().value(), queue);
+        if (queue.kind().isInternal()) {
+            internalQueues =
+                    plus(internalQueues, queue.name().vhost(), queue.name().value(), queue);
+        } else {
+            queues = plus(queues, queue.name().vhost(), queue.name().value(), queue);
+        }
         if (owner != null) {
             owners = owners.plus(queue.name(), owner);
         }
@@ -225,6 +238,7 @@ final class ImageEdit {
             return false;
         }
         queues = minus(queues, name.vhost(), name.value());
+        internalQueues = minus(internalQueues, name.vhost(), name.value());
         owners = owners.minus(name);
         queuesDeleted.add(queue);
         bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::dropBinding);

@@ -62,12 +62,14 @@ public final class PolicyMatcher {
      * EffectivePolicy#mirroring}.
      */
     public EffectivePolicy forQueue(QueueDefinition queue) {
-        if (DelayQueue.isOne(queue)) {
+        if (DelayQueue.isOne(queue) && DelayQueue.isMarked(queue)) {
             // A limit for ordinary queues would end delays early.
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
-        if (queue.isQuorum()) {
-            EffectivePolicy effective = effective(queue.name().value(), Row::isForQuorumQueues);
+        // The mirroring decides who leads next, so it must be the same in all releases that apply the log.
+        if (queue.isQuorum() || DelayQueue.isMarked(queue)) {
+            EffectivePolicy effective = effective(
+                    queue.name().value(), queue.isQuorum() ? Row::isForQuorumQueues : Row::isForClassicQueues);
             return new EffectivePolicy(
                     effective.policy(),
                     effective.operatorPolicy(),

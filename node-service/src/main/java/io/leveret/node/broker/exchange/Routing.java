@@ -1,5 +1,7 @@
 package io.leveret.node.broker.exchange;
 
+import io.leveret.model.ShortString;
+import io.leveret.model.definition.QueueKind;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Function;
@@ -47,6 +49,11 @@ public final class Routing {
     }
 
     private static void toDefault(Collection<String> routingKeys, Matches matches) {
-        matches.queues().addAll(routingKeys);
+        routingKeys.stream().filter(Routing::isAddressable).forEach(matches.queues()::add);
+    }
+
+    /** Whether the default exchange would reach a queue by this routing key. Internal queues are not bound to it. */
+    public static boolean isAddressable(String routingKey) {
+        return ShortString.fits(routingKey) && !QueueKind.of(routingKey).isInternal();
     }
 }

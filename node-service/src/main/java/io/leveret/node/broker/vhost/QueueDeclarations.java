@@ -6,6 +6,7 @@ import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -150,7 +151,7 @@ final class QueueDeclarations {
     }
 
     private static boolean isForCopies(QueueDeclaration asked) {
-        return asked.name().equals(VirtualHost.COPIES)
+        return QueueKind.of(asked.name()) == QueueKind.STANDBY
                 && asked.isDurable()
                 && !asked.isExclusive()
                 && !asked.isAutoDelete();

@@ -1,10 +1,11 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
-import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.exchange.CopyHeaders;
+import io.leveret.node.broker.exchange.Routing;
 import io.leveret.node.broker.exchange.RoutingKeys;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -37,7 +38,7 @@ final class Router {
         this.vhost = vhost;
         this.services = services;
         this.exchanges = new ExchangeCache(vhost);
-        this.copies = new QueueName(vhost, VirtualHost.COPIES);
+        this.copies = new QueueName(vhost, QueueKind.STANDBY_NAME);
     }
 
     /**
@@ -105,7 +106,7 @@ final class Router {
     /** Routes a message of the default exchange to the queue with the name of its routing key. */
     private Routed toQueue(Message message) {
         QueueHandle handle =
-                ShortString.fits(message.routingKey()) ? services.queues().find(name(message.routingKey())) : null;
+                Routing.isAddressable(message.routingKey()) ? services.queues().find(name(message.routingKey())) : null;
         return handle == null
                 ? new Routed(message, List.of(), replies(List.of(message.routingKey())))
                 : new Routed(message, List.of(handle));
@@ -120,7 +121,7 @@ final class Router {
         List<String> keys = CopyHeaders.routingKeys(message.routingKey(), headers);
         List<QueueName> queues = entry == null
                 ? new LinkedHashSet<>(keys)
-                        .stream().filter(ShortString::fits).map(this::name).toList()
+                        .stream().filter(Routing::isAddressable).map(this::name).toList()
                 : exchanges.route(entry, message.routingKey(), new RoutingKeys(keys, headers, properties));
         Message shown = CopyHeaders.hasBcc(headers) ? withoutBcc(message) : message;
         return new Routed(shown, handles(queues), entry == null ? replies(keys) : List.of());

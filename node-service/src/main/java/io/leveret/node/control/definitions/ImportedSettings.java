@@ -1,6 +1,8 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -21,6 +24,7 @@ final class ImportedSettings {
     private static final String VHOST_LIMITS = "vhost-limits";
     private static final String NAME = "name";
     private static final String VALUE = "value";
+    private static final String AUTHOR = "author";
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
@@ -82,10 +86,26 @@ final class ImportedSettings {
             limited.add(vhost);
             plan.add(entry, put(vhost, component, entry.text(NAME), asObject(value)));
         } else if (ParameterResource.COMPONENTS.contains(component)) {
-            plan.add(entry, put(vhost, component, entry.text(NAME), value));
+            String name = entry.text(NAME);
+            UserName author = author(entry, plan.image().parameter(vhost, component, name));
+            plan.add(
+                    entry,
+                    new DefinitionChange.PutParameter(
+                            ParameterResource.definition(vhost, component, name, value, author)));
+            if (author != null && plan.image().user(author) == null) {
+                entry.note("it has no rights in this cluster, because its author '" + author + "' is not a user here");
+            }
         } else {
             entry.skip("Leveret does not have the plugin for the component '" + component + "'");
         }
+    }
+
+    /** An import never gives a parameter more rights. A new one that names no author is the operator's. */
+    private static @Nullable UserName author(ImportEntry entry, @Nullable ParameterDefinition current) {
+        if (entry.json().hasNonNull(AUTHOR)) {
+            return new UserName(entry.text(AUTHOR));
+        }
+        return current == null ? null : current.creator();
     }
 
     /** The limits in a vhost count unless the file has them as a parameter, too. */

@@ -8,6 +8,7 @@ import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.VhostSettings;
@@ -37,6 +38,10 @@ final class ImportedTopology {
 
     private void queue(ImportEntry entry) {
         QueueDefinition queue = queueDefinition(entry);
+        if (queue.kind().isInternal()) {
+            entry.skip("the name belongs to an internal queue of the broker");
+            return;
+        }
         if ("stream".equals(queue.arguments().get(TYPE))) {
             entry.skip("there are no streams, and a queue in its place would not let consumers read a message again");
             return;
@@ -118,6 +123,10 @@ final class ImportedTopology {
                 new Destination(kind, entry.text("destination")),
                 ShortString.checked("routing_key", entry.optional("routing_key")),
                 entry.arguments());
+        if (kind == Kind.QUEUE && QueueKind.of(binding.destination().name()).isInternal()) {
+            entry.skip("an internal queue cannot be bound");
+            return;
+        }
         ExchangeDefinition source = plan.image().exchange(binding.source());
         if (source != null) {
             check(ImportedDefinitions.fault(source, binding));

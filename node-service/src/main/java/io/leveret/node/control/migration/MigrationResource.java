@@ -5,6 +5,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -157,13 +158,15 @@ public final class MigrationResource {
         return migration;
     }
 
-    private void store(Migration migration) {
-        resources.change(new DefinitionChange.PutGlobalParameter(Migration.PARAMETER, migration.toValue()));
+    /** The links go on with the rights of the request's user. */
+    private void store(ControlRequest request, Migration migration) {
+        resources.change(new DefinitionChange.PutGlobalParameter(
+                Migration.PARAMETER, migration.by(request.user()).toValue()));
     }
 
     private Answer start(ControlRequest request) {
         Migration before = current();
-        if (before != null && !before.isBack()) {
+        if (before != null && !before.isBack() && isAuthorAdministrator(before)) {
             throw ControlRefusal.badRequest("a migration is under way. End it first with 'leveretctl migrate finish'");
         }
         resources.writable();
@@ -172,7 +175,7 @@ public final class MigrationResource {
             Found found = ask(other);
             DefinitionsImage imageBefore = image();
             if (before != null) {
-                store(before.turned(false));
+                store(request, before.isBack() ? before.turned(false) : before);
                 return Answer.of(report(found, image(), Map.of(), test(other, found)));
             }
             List<String> brokers = brokers(request, other);
@@ -180,11 +183,19 @@ public final class MigrationResource {
             Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
                     .apply(request.author())
                     .leftOut();
-            store(new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held));
+            store(
+                    request,
+                    new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held, null));
             return Answer.of(report(found, imageBefore, faults, test(other, found)));
         } catch (MigrationException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** If not, the links have stopped, and another start takes the migration over. */
+    private boolean isAuthorAdministrator(Migration migration) {
+        UserName author = migration.author();
+        return author == null || image().hasTag(author, UserDefinition.ADMINISTRATOR);
     }
 
     /** AMQP addresses from the request, or those that the other cluster lists. */
@@ -275,12 +286,12 @@ public final class MigrationResource {
         } catch (IllegalArgumentException e) {
             throw ControlRefusal.badRequest("the pattern of queue names is not usable: " + e.getMessage());
         }
-        store(migration.draining(pattern));
+        store(request, migration.draining(pattern));
         return Answer.done();
     }
 
     private Answer back(ControlRequest request) {
-        store(underWay().turned(true));
+        store(request, underWay().turned(true));
         return Answer.done();
     }
 

@@ -69,7 +69,7 @@ public final class ParameterResource {
                 .flatMap(vhost -> image.parameters(vhost).stream())
                 .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
                 .filter(which)
-                .map(each -> new ParameterView(each.value(), each.vhost().value(), each.component(), each.name()))
+                .map(each -> new ParameterView(each.value(), each.vhost().value(), each.component(), each.name(), null))
                 .toList();
     }
 
@@ -106,11 +106,12 @@ public final class ParameterResource {
     }
 
     private Answer one(ControlRequest request) {
-        ParameterDefinition found = image().parameter(request.vhost(), request.part("component"), request.part("name"));
+        ParameterDefinition found = current(request);
         if (found == null) {
             throw ControlRefusal.notFound();
         }
-        return Answer.of(new ParameterView(found.value(), found.vhost().value(), found.component(), found.name()));
+        return Answer.of(
+                new ParameterView(found.value(), found.vhost().value(), found.component(), found.name(), null));
     }
 
     private Answer put(ControlRequest request) {
@@ -120,10 +121,18 @@ public final class ParameterResource {
             throw ControlRefusal.noVhost();
         }
         refuseIfStatic(vhost, request.part("component"), request.part("name"));
+        ParameterDefinition asked =
+                definition(vhost, request.part("component"), request.part("name"), value, request.user());
         return resources.put(
-                request,
-                new DefinitionChange.PutParameter(
-                        definition(vhost, request.part("component"), request.part("name"), value, request.user())));
+                request, new DefinitionChange.PutParameter(rights(request).saved(asked, current(request))));
+    }
+
+    private ParameterRights rights(ControlRequest request) {
+        return new ParameterRights(resources.scope().permissions(), request.user());
+    }
+
+    private @Nullable ParameterDefinition current(ControlRequest request) {
+        return image().parameter(request.vhost(), request.part("component"), request.part("name"));
     }
 
     /** A definitions file may bring a dynamic shovel with the name of a static one. That one can be changed. */
@@ -157,6 +166,7 @@ public final class ParameterResource {
     }
 
     private Answer delete(ControlRequest request) {
+        rights(request).checkChange(current(request));
         refuseIfStatic(request.vhost(), request.part("component"), request.part("name"));
         return resources.put(
                 request,
@@ -172,6 +182,7 @@ public final class ParameterResource {
     }
 
     private Answer putGlobal(ControlRequest request) {
+        rights(request).checkGlobal(request.part("name"));
         ShortString.checked("parameter name", request.part("name"));
         Object value = Json.value(request.required("value"));
         return resources.put(
@@ -180,6 +191,7 @@ public final class ParameterResource {
     }
 
     private Answer deleteGlobal(ControlRequest request) {
+        rights(request).checkGlobal(request.part("name"));
         return resources.put(request, new DefinitionChange.DeleteGlobalParameter(shownGlobal(request)));
     }
 

@@ -174,8 +174,8 @@ public final class PolicyResource {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<PolicyUsage> list = new ArrayList<>();
         for (VhostName vhost : image.vhosts().keySet()) {
-            PolicyUsages usages =
-                    new PolicyUsages(image.policies(vhost), image.queues(vhost).values());
+            PolicyUsages usages = new PolicyUsages(
+                    image.policies(vhost), image.allQueues(vhost).values());
             image.policies(vhost).values().forEach(policy -> list.add(usages.of(policy)));
         }
         return Answer.of(list);
@@ -218,7 +218,7 @@ public final class PolicyResource {
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
         return new PolicyUsages(
-                        ofKind(image, vhost, isOperator), image.queues(vhost).values())
+                        ofKind(image, vhost, isOperator), image.allQueues(vhost).values())
                 .of(policy);
     }
 }
