@@ -19,7 +19,6 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.definitions.StartDefinitions;
-import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.coordination.MetadataBarrier;
@@ -181,7 +180,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     opened,
                     faults);
             hangingDisk = new HangingDisk(store, parts.alarms);
-            store.reportOwnChanges(new DefinitionEvents(parts.events, changes, ParameterResource::isHidden)::changed);
+            store.reportOwnChanges(new DefinitionEvents(parts.events, changes)::changed);
             control = BrokerControl.connect(parts);
             isComplete = true;
         } finally {

@@ -9,8 +9,9 @@ import com.sun.net.httpserver.HttpServer;
 import io.leveret.model.UserName;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
-import io.leveret.node.bridge.migration.Migration;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -216,9 +217,8 @@ class BackgroundRightsMatrixTest {
     void aMigrationStopsWhenItsAuthorIsNoAdministrator() {
         String other = "http://a:b@127.0.0.1:" + api.getAddress().getPort();
         List<String> brokers = List.of("amqp://guest:guest@127.0.0.1:" + node.amqpPort);
-        node.define(new DefinitionChange.PutGlobalParameter(
-                Migration.PARAMETER,
-                new Migration(other, brokers, false, List.of(), 0, List.of(), new UserName(PM)).toValue()));
+        node.define(new DefinitionChange.SetMigration(
+                new Migration(other, brokers, false, List.of(), 0, List.of(), new UserName(PM))));
         try {
             awaitIn("/node/migration", "the migration, which is for administrators, " + REFUSED);
             expect(204, ask("POST", "/migration/drain", "{'pattern':'^none'}", "guest"));
@@ -250,6 +250,29 @@ class BackgroundRightsMatrixTest {
                 .isIn(201, 204);
         expect(401, ask("PUT", path, "{'value':" + value + "}", PM));
         expect(401, ask("DELETE", path, "", PM));
+    }
+
+    @Test
+    void noParameterRouteReachesTheInternalState() {
+        ask("PUT", "/vhosts/tenant", "{'tracing':true}", "guest");
+        node.define(FeatureFlags.enabling("queue_backup"));
+
+        for (String path : List.of(
+                "/parameters/vhost-settings/tenant/settings",
+                "/global-parameters/leveret-feature:queue_backup",
+                "/global-parameters/leveret-migration")) {
+            for (String user : List.of(PM, "")) {
+                expect(404, ask("GET", path, "", user));
+                assertThat(ask("PUT", path, "{'value':{}}", user).status()).isIn(400, 404);
+                expect(404, ask("DELETE", path, "", user));
+            }
+        }
+        load("{'parameters':[{'component':'vhost-settings','name':'settings','value':{'tracing':false}}]}");
+
+        expect(200, "\"tracing\":true", node.get("/vhosts/tenant"));
+        for (String each : List.of("/parameters", "/global-parameters", "/definitions")) {
+            assertThat(node.get(each).body()).doesNotContain("vhost-settings", "leveret-feature");
+        }
     }
 
     private static Reply ask(String method, String path, String body, String user) {

@@ -9,6 +9,7 @@ import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
 import io.leveret.node.bridge.Planner;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
+import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class Migrations implements Planner {
 
     @Override
     public Map<String, BridgePlan> plans(ClusterImage image) {
-        Migration migration = Migration.of(image.definitions());
+        Migration migration = image.definitions().internal().migration();
         isUnderWay = migration != null;
         if (migration == null) {
             return Map.of();

@@ -45,6 +45,7 @@ public final class DefinitionsImage {
     final TreePMap<VhostName, TreePMap<String, PolicyDefinition>> operatorPolicies;
     final TreePMap<VhostName, TreePMap<ParameterKey, ParameterDefinition>> parameters;
     final TreePMap<String, Object> globalParameters;
+    final InternalState internal;
     final TreePMap<VhostName, TreePMap<String, ExchangeDefinition>> exchanges;
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues;
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues;
@@ -62,6 +63,7 @@ public final class DefinitionsImage {
         this.operatorPolicies = edit.operatorPolicies;
         this.parameters = edit.parameters;
         this.globalParameters = edit.globalParameters;
+        this.internal = edit.internal;
         this.exchanges = edit.exchanges;
         this.queues = edit.queues;
         this.internalQueues = edit.internalQueues;
@@ -166,6 +168,14 @@ public final class DefinitionsImage {
     /** The parameters of the whole cluster. Values are JSON values. */
     public SortedMap<String, Object> globalParameters() {
         return globalParameters;
+    }
+
+    public InternalState internal() {
+        return internal;
+    }
+
+    public VhostSettings vhostSettings(VhostName vhost) {
+        return internal.vhostSettings().getOrDefault(vhost, VhostSettings.DEFAULT);
     }
 
     public @Nullable ExchangeDefinition exchange(ExchangeName name) {

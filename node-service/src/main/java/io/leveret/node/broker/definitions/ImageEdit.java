@@ -43,6 +43,7 @@ final class ImageEdit {
     TreePMap<VhostName, TreePMap<String, PolicyDefinition>> operatorPolicies = TreePMap.empty();
     TreePMap<VhostName, TreePMap<ParameterKey, ParameterDefinition>> parameters = TreePMap.empty();
     TreePMap<String, Object> globalParameters = TreePMap.empty();
+    InternalState internal = InternalState.EMPTY;
     TreePMap<VhostName, TreePMap<String, ExchangeDefinition>> exchanges = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues = TreePMap.empty();
@@ -78,6 +79,7 @@ final class ImageEdit {
         operatorPolicies = from.operatorPolicies;
         parameters = from.parameters;
         globalParameters = from.globalParameters;
+        internal = from.internal;
         exchanges = from.exchanges;
         queues = from.queues;
         internalQueues = from.internalQueues;
@@ -138,6 +140,7 @@ final class ImageEdit {
         policies = policies.minus(name);
         operatorPolicies = operatorPolicies.minus(name);
         parameters = parameters.minus(name);
+        internal = internal.withSettings(name, null);
         vhosts = vhosts.minus(name);
         vhostsDeleted.add(name);
     }

@@ -115,7 +115,7 @@ final class TopologyRules {
     private static boolean isOverLimit(ImageEdit edit, QueueDefinition queue, long limit) {
         VhostName vhost = queue.name().vhost();
         int ordinary = in(edit.queues, vhost).size();
-        return edit.globalParameters.containsKey("leveret-feature:" + INTERNAL_QUEUES_FLAG)
+        return edit.internal.featureFlags().contains(INTERNAL_QUEUES_FLAG)
                 ? !queue.kind().isInternal() && ordinary >= limit
                 : ordinary + in(edit.internalQueues, vhost).size() >= limit;
     }

@@ -4,7 +4,6 @@ import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.exchange.CopyHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
@@ -47,7 +46,7 @@ public final class Firehose {
         DefinitionsImage image = definitions.image();
         Seen last = seen;
         if (last.image != image) {
-            last = new Seen(image, VhostSettings.of(image, vhost).isTraced());
+            last = new Seen(image, image.vhostSettings(vhost).isTraced());
             seen = last;
         }
         return last.isOn;

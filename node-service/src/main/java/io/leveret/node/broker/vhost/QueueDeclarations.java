@@ -13,7 +13,6 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Equivalence;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.QueueOwner;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException.Kind;
@@ -108,7 +107,7 @@ final class QueueDeclarations {
 
     private QueueDefinition definition(QueueDeclaration asked) {
         Map<String, Object> arguments = new HashMap<>(asked.arguments());
-        String type = VhostSettings.of(services.definitions().image(), vhost).defaultQueueType();
+        String type = services.definitions().image().vhostSettings(vhost).defaultQueueType();
         boolean isForAnyType =
                 asked.isDurable() && !asked.isExclusive() && !asked.isAutoDelete() && !isForCopies(asked);
         if (type != null && isForAnyType) {

@@ -15,7 +15,6 @@ import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.PolicyView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.ExchangeResource;
 import io.leveret.node.control.resource.OverviewResource;
@@ -60,7 +59,7 @@ public final class DefinitionsExport {
                                 vhost.name().value(),
                                 vhost.description(),
                                 vhost.tags().isEmpty() ? null : vhost.tags(),
-                                VhostSettings.of(image, vhost.name()).defaultQueueType()))
+                                image.vhostSettings(vhost.name()).defaultQueueType()))
                         .toList(),
                 PermissionResource.all(image),
                 PermissionResource.allTopics(image),
@@ -94,9 +93,7 @@ public final class DefinitionsExport {
     private static List<ParameterView> parameters(DefinitionsImage image, Collection<VhostName> vhosts) {
         List<ParameterView> list = new ArrayList<>();
         for (VhostName vhost : vhosts) {
-            image.parameters(vhost).stream()
-                    .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
-                    .forEach(each -> list.add(exported(each)));
+            image.parameters(vhost).forEach(each -> list.add(exported(each)));
             image.operatorPolicies(vhost)
                     .values()
                     .forEach(policy -> list.add(new ParameterView(
@@ -153,7 +150,7 @@ public final class DefinitionsExport {
         arguments.remove(DelayQueue.MARK); // release 0.3.0 accepted it from clients
         if (queue.isDurable()
                 && !queue.isAutoDelete()
-                && VhostSettings.of(image, queue.name().vhost()).defaultQueueType() != null) {
+                && image.vhostSettings(queue.name().vhost()).defaultQueueType() != null) {
             arguments.putIfAbsent("x-queue-type", "classic");
         }
         return arguments;

@@ -6,7 +6,7 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.resource.PolicyResource;
@@ -60,10 +60,8 @@ final class ImportedSettings {
 
     private void globalParameter(ImportEntry entry) {
         String name = entry.text(NAME);
-        if (FeatureFlags.owns(name)) {
-            entry.skip("each cluster sets its own feature flags");
-        } else if (ParameterResource.isHidden(name)) {
-            entry.skip("only 'leveretctl migrate start' starts a migration");
+        if (ReservedNames.hasGlobal(name)) {
+            entry.skip("each cluster keeps its own feature flags and migration");
         } else {
             Object value = Json.value(entry.json().path(VALUE));
             plan.add(entry, new DefinitionChange.PutGlobalParameter(name, Objects.requireNonNullElse(value, "")));

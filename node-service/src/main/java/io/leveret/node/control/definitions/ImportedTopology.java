@@ -11,7 +11,6 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.vhost.ImportedDefinitions;
 import io.leveret.node.control.resource.QueueResource;
 import java.util.Collections;
@@ -66,7 +65,7 @@ final class ImportedTopology {
         Map<String, Object> arguments = new LinkedHashMap<>(entry.arguments());
         arguments.remove(TYPE, "undefined");
         String type = entry.optional("type");
-        String usual = VhostSettings.of(plan.image(), name.vhost()).defaultQueueType();
+        String usual = plan.image().vhostSettings(name.vhost()).defaultQueueType();
         if (type.equals("quorum") || type.equals("stream")) {
             arguments.putIfAbsent(TYPE, type);
         } else if (usual != null && isDurable && !isAutoDelete) {

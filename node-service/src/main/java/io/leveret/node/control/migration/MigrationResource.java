@@ -11,13 +11,13 @@ import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
-import io.leveret.node.bridge.migration.Migration;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationReview;
 import io.leveret.node.bridge.migration.Migrations;
 import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.control.definitions.DefinitionsFile;
 import io.leveret.node.control.definitions.DefinitionsImport;
 import io.leveret.node.control.http.Answer;
@@ -147,7 +147,7 @@ public final class MigrationResource {
     }
 
     private @Nullable Migration current() {
-        return Migration.of(image());
+        return image().internal().migration();
     }
 
     private Migration underWay() {
@@ -160,8 +160,7 @@ public final class MigrationResource {
 
     /** The links go on with the rights of the request's user. */
     private void store(ControlRequest request, Migration migration) {
-        resources.change(new DefinitionChange.PutGlobalParameter(
-                Migration.PARAMETER, migration.by(request.user()).toValue()));
+        resources.change(new DefinitionChange.SetMigration(migration.by(request.user())));
     }
 
     private Answer start(ControlRequest request) {
@@ -302,7 +301,7 @@ public final class MigrationResource {
         }
         JsonNode file = Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : migration.held()));
         Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
-        resources.change(new DefinitionChange.DeleteGlobalParameter(Migration.PARAMETER));
+        resources.change(new DefinitionChange.SetMigration(null));
         JsonNode nothing = Json.MAPPER.createArrayNode();
         return Answer.of(report(new Found(file, nothing, nothing), image(), faults, null));
     }
