@@ -311,9 +311,34 @@ class RightsMatrixTest {
                 "/exchanges/%2F/later",
                 "{\"type\":\"x-delayed-message\",\"arguments\":{\"x-delayed-type\":\"direct\"}}");
         grant(Set.of("configure:.*", "write:.*", "read:.*", "topic-read:.*"));
+        try {
+            expect(201, node.ask("PUT", "/queues/%2F/amq.standby", "{\"durable\":true}"));
+            expect(401, node.ask("POST", "/bindings/%2F/e/topic/q/" + queue, "{}", USER));
+            assertThat(refusal(new AMQP.Queue.Bind.Builder()
+                            .queue(queue)
+                            .exchange("topic")
+                            .build()))
+                    .isEqualTo(AMQP.ACCESS_REFUSED);
+            String move = "{\"action\":\"move\",\"destination\":\"" + queue + "\"}";
+            expect(400, "is internal", node.ask("POST", "/queues/%2F/queue/moves", move, USER));
+            for (Row each : uses(queue)) {
+                Reply reply = node.ask(each.route(), each.path(), each.body(), USER);
+                assertThat(reply.status())
+                        .as("%s: %s", each.path(), reply.body())
+                        .isIn(isOpen ? List.of(200, 204) : List.of(401));
+                if (each.amqp() != null) {
+                    assertThat(refusal(each.amqp())).as("%s", each.amqp()).isEqualTo(isOpen ? 0 : AMQP.ACCESS_REFUSED);
+                }
+            }
+        } finally {
+            node.ask("DELETE", "/queues/%2F/amq.standby", "");
+        }
+    }
+
+    private static List<Row> uses(String queue) {
         String path = "/queues/%2F/" + queue;
         String get = "{\"count\":1,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}";
-        List<Row> uses = List.of(
+        return List.of(
                 new Row(
                         "PUT",
                         path,
@@ -345,28 +370,6 @@ class RightsMatrixTest {
                         "",
                         "",
                         new AMQP.Queue.Delete.Builder().queue(queue).build()));
-        try {
-            expect(201, node.ask("PUT", "/queues/%2F/amq.standby", "{\"durable\":true}"));
-            expect(401, node.ask("POST", "/bindings/%2F/e/topic/q/" + queue, "{}", USER));
-            assertThat(refusal(new AMQP.Queue.Bind.Builder()
-                            .queue(queue)
-                            .exchange("topic")
-                            .build()))
-                    .isEqualTo(AMQP.ACCESS_REFUSED);
-            String move = "{\"action\":\"move\",\"destination\":\"" + queue + "\"}";
-            expect(400, "is internal", node.ask("POST", "/queues/%2F/queue/moves", move, USER));
-            for (Row each : uses) {
-                Reply reply = node.ask(each.route(), each.path(), each.body(), USER);
-                assertThat(reply.status())
-                        .as("%s: %s", each.path(), reply.body())
-                        .isIn(isOpen ? List.of(200, 204) : List.of(401));
-                if (each.amqp() != null) {
-                    assertThat(refusal(each.amqp())).as("%s", each.amqp()).isEqualTo(isOpen ? 0 : AMQP.ACCESS_REFUSED);
-                }
-            }
-        } finally {
-            node.ask("DELETE", "/queues/%2F/amq.standby", "");
-        }
     }
 
     private static void check(Row row, Set<String> granted, boolean isAllowed) throws Exception {
