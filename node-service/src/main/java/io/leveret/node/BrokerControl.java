@@ -206,7 +206,8 @@ final class BrokerControl {
                             each.queue().value(),
                             each.isDown(),
                             each.isBroken(),
-                            each.reason()))
+                            each.reason(),
+                            false))
                     .toList();
         }
 

@@ -113,6 +113,9 @@ public record ControlScope(
          */
         CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to);
 
+        /** Why the mirrors of some queues cannot be planned, as far as this node plans. */
+        Map<QueueName, String> failures();
+
         /** The nodes that should hold a queue in this image, the leader first. */
         List<NodeName> target(ClusterImage image, QueuePlacement queue);
     }
