@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.Containment;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
@@ -133,11 +134,14 @@ final class Bridge {
             if (retry != null) {
                 retry.cancel();
             }
-            closeRun();
-            if (isForGood && plan.from().place() instanceof SourcePlace.Copy copy && copy.isDeletedAtEnd()) {
-                deleteCopy(copy);
+            try {
+                closeRun();
+                if (isForGood && plan.from().place() instanceof SourcePlace.Copy copy && copy.isDeletedAtEnd()) {
+                    deleteCopy(copy);
+                }
+            } finally {
+                then.run();
             }
-            then.run();
         });
         thread.close();
     }
@@ -182,11 +186,16 @@ final class Bridge {
         }
     }
 
+    /** A task of this bridge has thrown on another thread. Any thread. */
+    void failed(Throwable cause) {
+        thread.execute(() -> broken(cause));
+    }
+
     private void broken(Throwable cause) {
         LOG.error("{} failed unexpectedly", plan.shown(), cause);
         Run current = run;
         if (current != null) {
-            fail(current, "an unexpected error: see the log of the node");
+            fail(current, Containment.reason(cause));
         }
     }
 

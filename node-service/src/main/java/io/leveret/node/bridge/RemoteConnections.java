@@ -175,7 +175,8 @@ final class RemoteConnections implements AutoCloseable {
             throw new BridgeException(reason(e));
         } catch (TimeoutException e) {
             throw new BridgeException("no answer within " + CONNECT_MILLIS_MAX / 1000 + " seconds");
-        } catch (URISyntaxException | GeneralSecurityException e) {
+        } catch (URISyntaxException | GeneralSecurityException | IllegalArgumentException e) {
+            // The message may quote the password.
             throw new BridgeException(
                     "the address cannot be used: " + e.getClass().getSimpleName());
         }
@@ -215,10 +216,12 @@ final class RemoteConnections implements AutoCloseable {
         callbacks.shutdown();
     }
 
-    private static ConnectionFactory factory(BrokerAddress address, ExecutorService callbacks)
+    static ConnectionFactory factory(BrokerAddress address, ExecutorService callbacks)
             throws URISyntaxException, GeneralSecurityException, IOException {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(address.uri().replaceFirst("\\?.*", ""));
+        HostUri uri = HostUri.parse(address.uri().replaceFirst("\\?.*", ""));
+        factory.setUri(uri.rest());
+        factory.setHost(uri.host());
         factory.setAutomaticRecoveryEnabled(false);
         factory.setConnectionTimeout(CONNECT_MILLIS_MAX);
         factory.setHandshakeTimeout(CONNECT_MILLIS_MAX);

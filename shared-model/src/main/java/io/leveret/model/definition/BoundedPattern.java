@@ -71,13 +71,22 @@ public final class BoundedPattern {
         try {
             return pattern.matcher(new CountedText(text, readsMax)).find() ? FOUND : ABSENT;
         } catch (RuntimeException | StackOverflowError e) {
-            LinearPattern known = linear;
-            if (known == null) {
-                known = new LinearPattern(expression);
-                linear = known;
-            }
-            return known.isIn(text);
+            return linear().isIn(text);
         }
+    }
+
+    /** Whether {@link #search} may be empty for some text. */
+    public boolean mayBeUndecided() {
+        return linear().isIn("").isEmpty();
+    }
+
+    private LinearPattern linear() {
+        LinearPattern known = linear;
+        if (known == null) {
+            known = new LinearPattern(expression);
+            linear = known;
+        }
+        return known;
     }
 
     /** The error in an expression, or nothing. */

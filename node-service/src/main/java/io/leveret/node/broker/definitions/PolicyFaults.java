@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyFaults {
     private PolicyFaults() {}
 
-    /** A sentence for the operator; null when nothing is wrong. The time grows with the number of names in the vhost. */
+    /** A sentence for the operator; null when nothing is wrong. For a pattern with look-around, it reads all names. */
     public static @Nullable String of(PolicyDefinition policy, DefinitionsImage image) {
         BoundedPattern pattern;
         try {
             pattern = usablePattern(policy);
         } catch (IllegalArgumentException e) {
             return "it matches nothing: " + e.getMessage();
+        }
+        if (!pattern.mayBeUndecided()) {
+            return null;
         }
         boolean isForQueues =
                 policy.applyTo().coversClassicQueues() || policy.applyTo().coversQuorumQueues();

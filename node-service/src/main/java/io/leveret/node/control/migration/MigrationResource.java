@@ -18,6 +18,7 @@ import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.definitions.DefinitionsFile;
 import io.leveret.node.control.definitions.DefinitionsImport;
 import io.leveret.node.control.http.Answer;
@@ -178,6 +179,10 @@ public final class MigrationResource {
                 return Answer.of(report(found, image(), Map.of(), test(other, found)));
             }
             List<String> brokers = brokers(request, other);
+            if (brokers.stream().anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0)) {
+                // An underscore in a host name stops every node of a release that lacks this flag.
+                resources.require(Feature.DISK_RECOVERY);
+            }
             List<Map<String, Object>> held = new ArrayList<>();
             Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
                     .apply(request.author())
