@@ -100,14 +100,14 @@ final class KnownCommits {
     }
 
     /** Does what Ratis does when the leader tells a commit. Ratis commits no more than is on this disk. */
-    private static void commit(RaftServer.Division division, TermIndex entry) {
+    static void commit(RaftServer.Division division, TermIndex entry) {
         RaftLog log = division.getRaftLog();
         if (log.getLastCommittedIndex() >= entry.getIndex()) {
             return;
         }
         // Ratis changes its role under this lock. A leader must find its commits itself.
         synchronized (division) {
-            if (division.getInfo().isFollower()
+            if (!division.getInfo().isLeader()
                     && division.getInfo().isAlive()
                     && log.isOpened()
                     && log.contains(entry)

@@ -1,21 +1,38 @@
 package io.leveret.node.cluster.raft;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 
 /**
- * Watches the threads by which the Raft leader sends its log, one for each follower. Ratis restarts one that has thrown,
- * but not one that was interrupted or stopped. Then the follower gets no metadata while this node leads.
+ * Watches the threads by which the Raft leader sends its log, one for each follower. Ratis does not restart one that was
+ * interrupted or stopped, and the follower then gets no metadata while this node leads. It replaces one that has thrown, but
+ * takes the follower for a node that is joining: its answers no longer count for a commit, and a failed join cuts it off.
  */
 final class LeaderAppends {
     private LeaderAppends() {}
 
-    /** Whether this node leads, and no longer sends the log to one of its followers. */
-    static boolean haveEnded(RaftServer.Division division) {
-        return division.getInfo().isLeaderReady()
-                && RatisInternals.appenders(division).anyMatch(each -> !each.isRunning())
-                // Otherwise they all have ended with the leadership.
-                && division.getInfo().isLeaderReady();
+    /** Whether this node leads, and one of the voters lacks a sender that works. */
+    static boolean areBroken(RaftServer.Division division) {
+        if (!division.getInfo().isLeader() || !lacksSender(division)) {
+            return false;
+        }
+        // Ratis changes the leadership and the voters under this lock, and their senders with them.
+        synchronized (division) {
+            return division.getInfo().isLeader() && division.getInfo().isAlive() && lacksSender(division);
+        }
+    }
+
+    private static boolean lacksSender(RaftServer.Division division) {
+        Set<RaftPeerId> served = RatisInternals.appenders(division)
+                .filter(each -> each.isRunning() && !each.getLeaderState().isFollowerBootstrapping(each.getFollower()))
+                .map(LogAppender::getFollowerId)
+                .collect(Collectors.toSet());
+        return division.getRaftConf().getCurrentPeers().stream()
+                .anyMatch(each -> !each.getId().equals(division.getId()) && !served.contains(each.getId()));
     }
 
     /**
@@ -36,7 +53,9 @@ final class LeaderAppends {
                 .filter(each -> each.getFollower().getMatchIndex() < last
                         && division.getRaftLog().getLastCommittedIndex() < last)
                 .forEach(each -> {
-                    each.getFollower().computeNextIndex(next -> Math.min(next, last));
+                    if (each.getFollower().getNextIndex() > last) {
+                        RatisInternals.sendFrom(each, last);
+                    }
                     each.notifyLogAppender();
                 });
     }

@@ -6,7 +6,6 @@ import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupManagementRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -23,10 +22,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * @param password the group that a caller must name to get the list
  * @param answering runs with each answer of this node, which may tell that an entry is on its disk
  * @param promising runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
- * @param changing hears of a request to change the voters before Ratis does, and must check its group
+ * @param receiving hears of each request before Ratis does, and must check its group
  */
-record RaftGuard(
-        RaftGroupId password, Runnable answering, Runnable promising, Consumer<SetConfigurationRequestProto> changing)
+record RaftGuard(RaftGroupId password, Runnable answering, Runnable promising, Consumer<Object> receiving)
         implements ServerInterceptor {
     static final String REFUSAL = "not a node of this cluster";
 
@@ -48,9 +46,7 @@ record RaftGuard(
 
             @Override
             public void onMessage(Q message) {
-                if (message instanceof SetConfigurationRequestProto change) {
-                    changing.accept(change);
-                }
+                receiving.accept(message);
                 if (isAllowed(message)) {
                     super.onMessage(message);
                 } else if (!isRefused) {

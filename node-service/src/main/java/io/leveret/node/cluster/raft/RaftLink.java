@@ -25,6 +25,8 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -45,9 +47,11 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -134,7 +138,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
                     answering.run();
                 },
                 () -> RaftFsyncs.renamed(server, groupId),
-                this::changing);
+                this::receiving);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
         MetadataSettings.Tls tls = settings.tls();
         if (tls != null) {
@@ -143,11 +147,23 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         return parameters;
     }
 
-    /** The Raft leader calls a node that joins before the log has its address. */
-    private void changing(SetConfigurationRequestProto change) {
-        if (change.getRpcRequest().getRaftGroupId().getId().equals(groupId.toByteString())) {
+    private void receiving(Object request) {
+        if (request instanceof SetConfigurationRequestProto change && isOwnGroup(change.getRpcRequest())) {
+            // The Raft leader calls a node that joins before the log has its address.
             addresses.update(ProtoUtils.toRaftPeers(change.getPeersList()));
+        } else if (request instanceof InstallSnapshotRequestProto snapshot && isOwnGroup(snapshot.getServerRequest())) {
+            // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry. It
+            // declines one that ends at a commit, and all that is in a snapshot is committed.
+            RaftServer.Division division = division();
+            if (division != null) {
+                KnownCommits.commit(
+                        division, TermIndex.valueOf(snapshot.getSnapshotChunk().getTermIndex()));
+            }
         }
+    }
+
+    private boolean isOwnGroup(RaftRpcRequestProto request) {
+        return request.getRaftGroupId().getId().equals(groupId.toByteString());
     }
 
     static RaftGroupId groupId(String clusterName, int generation) {
@@ -186,6 +202,12 @@ final class RaftLink implements RaftCalls, AutoCloseable {
             // The node has no group yet, or was removed from it.
             return null;
         }
+    }
+
+    /** Ratis closes its group after an exception in one of its threads, and tells nobody. */
+    boolean hasEnded() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
     }
 
     @Override

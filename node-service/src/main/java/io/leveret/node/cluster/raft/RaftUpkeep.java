@@ -59,7 +59,7 @@ final class RaftUpkeep {
         if (LeaderAppends.hasLearner(division)) {
             raft.nudge();
         }
-        if (LeaderAppends.haveEnded(division) && raft.stepDown(nowNanos)) {
+        if (LeaderAppends.areBroken(division) && raft.stepDown(nowNanos)) {
             LOG.warn("Raft log replication to a follower has stopped; transferring the Raft leadership");
         }
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -33,6 +34,7 @@ final class RatisInternals {
     private static final Method APPENDERS = method(IMPL + "LeaderStateImpl", "getLogAppenders");
     private static final Method UPDATER = method(IMPL + "ServerState", "getStateMachineUpdater");
     private static final Method WAKE_UPDATER = method(IMPL + "StateMachineUpdater", "notifyUpdater");
+    private static final Method SEND_FROM = method(GrpcLogAppender.class.getName(), "updateNextIndex", long.class);
     private static final Field PEERS = field(PeerProxyMap.class, "peers");
     private static final Field PEERS_LOCK = field(PeerProxyMap.class, "resetLock");
     private static final Method PEER = method(PEER_AND_PROXY, "getPeer");
@@ -63,6 +65,11 @@ final class RatisInternals {
     static Stream<LogAppender> appenders(RaftServer.Division division) {
         return ((Optional<?>) call(LEADER_STATE, call(ROLE, division)))
                 .stream().flatMap(leader -> (Stream<LogAppender>) call(APPENDERS, leader));
+    }
+
+    /** The public calls set the index without the sender's lock, and a sender that is building a request then throws. */
+    static void sendFrom(LogAppender sender, long index) {
+        call(SEND_FROM, sender, index);
     }
 
     /** The commit index can be raised in public, but the applying thread would notice only after 100 ms. */

@@ -159,6 +159,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     private long step() {
+        if (raft.hasEnded() && !isClosing) {
+            removal.raftEnded();
+            return CALM_NANOS;
+        }
         for (NodeName each = reachable.poll(); each != null; each = reachable.poll()) {
             raft.reconnect(RaftPeerId.valueOf(each.value()));
         }

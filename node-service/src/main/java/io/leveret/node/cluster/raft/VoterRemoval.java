@@ -80,6 +80,15 @@ public final class VoterRemoval {
         return waiter.answer();
     }
 
+    /** Raft has stopped on this node. A node that leaves expects that. */
+    void raftEnded() {
+        if (!isExpected) {
+            faults.fatal(
+                    "Raft has stopped on this node after the error above, so it gets no more metadata. Start it again",
+                    new IllegalStateException("Ratis has closed the metadata group"));
+        }
+    }
+
     /** The cluster goes on without this node. It must not continue with old metadata. */
     void excluded(String why) {
         if (isExpected) {

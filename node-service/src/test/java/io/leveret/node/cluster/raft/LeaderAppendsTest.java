@@ -5,6 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.runtime.FileTree;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,5 +27,52 @@ class LeaderAppendsTest extends MetadataStores {
         stopped.stopAsync().get();
         assertThat(get(stores.get(leader).submit(vhost("later")))).isEqualTo(Outcome.CREATED);
         await().until(() -> stores.get(follower).image().vhost(new VhostName("later")) != null);
+    }
+
+    @Test
+    void aNodeThatJoinsWithALogBeyondTheLeadersSnapshotCatchesUp() throws Exception {
+        startAll();
+        RatisMetadataStore leader = stores.get(leader());
+        String away = NAMES.stream()
+                .filter(each -> stores.get(each) != leader)
+                .findFirst()
+                .orElseThrow();
+        get(leader.submit(vhost("in the snapshot")));
+        get(leader.takeSnapshot());
+        get(leader.submit(vhost("in the log")));
+        await().until(() -> stores.get(away).image().vhost(new VhostName("in the log")) != null);
+        stop(away);
+        // As after a kill, which writes no snapshot.
+        Path snapshots = GroupFormation.groupFolder(settings(away), 0).resolve("sm");
+        FileTree.delete(snapshots);
+        FileTree.createFolders(snapshots);
+        await().until(() -> get(leader.raft().strikeOut(RaftPeerId.valueOf(away))));
+        GroupFormation.rejoining(settings(away).folder());
+
+        get(start(away));
+
+        get(stores.get(away).submit(vhost("later")));
+    }
+
+    @Test
+    void aNodeStopsWhenRatisClosesItsGroup() throws Exception {
+        startAll();
+        stores.get(NAMES.get(0)).raft().division().close();
+        await().untilAsserted(() -> assertThat(faults).anyMatch(each -> each.startsWith("Raft has stopped")));
+        stop(NAMES.get(0));
+        faults.clear();
+    }
+
+    @Test
+    void aFollowerStillCountsAfterRatisHasReplacedItsSender() throws Exception {
+        startAll();
+        String leader = leader();
+        get(stores.get(leader).submit(vhost("before")));
+        List<LogAppender> senders =
+                RatisInternals.appenders(stores.get(leader).raft().division()).toList();
+        senders.get(0).getLeaderState().restart(senders.get(0));
+        stop(senders.get(1).getFollowerId().toString());
+
+        assertThat(get(stores.get(leader).submit(vhost("later")))).isEqualTo(Outcome.CREATED);
     }
 }
