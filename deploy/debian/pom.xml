@@ -88,6 +88,10 @@
                   <dst>/usr/share/zsh/vendor-completions/_leveretctl</dst>
                 </data>
                 <data>
+                  <!-- The conffiles name this path. A change to them would make dpkg ask during an upgrade. -->
+                  <type>link</type><linkName>/usr/share/doc/leveret/configuration.md</linkName><linkTarget>reference/configuration.md</linkTarget>
+                </data>
+                <data>
                   <type>link</type><linkName>/usr/bin/leveretctl</linkName><linkTarget>/usr/share/leveret/bin/launch</linkTarget>
                 </data>
                 <data>

@@ -46,13 +46,15 @@ class CitationsTest {
     @Test
     void scriptsAndDeploymentFilesCiteExistingPages() throws IOException {
         List<String> wrong = new ArrayList<>();
+        String debianPackage = Files.readString(CHECKOUT.resolve("deploy/debian/pom.xml"));
         for (String name : List.of("bin", "deploy", "Dockerfile")) {
             try (Stream<Path> all = Files.walk(CHECKOUT.resolve(name))) {
                 for (Path file : all.filter(each ->
                                 Files.isRegularFile(each) && !each.toString().contains("target"))
                         .toList()) {
                     for (MatchResult each : matches(PAGE, Files.readString(file, StandardCharsets.ISO_8859_1))) {
-                        if (!Files.exists(CHECKOUT.resolve("docs").resolve(each.group(1)))) {
+                        if (!Files.exists(CHECKOUT.resolve("docs").resolve(each.group(1)))
+                                && !debianPackage.contains("<linkName>" + each.group() + "<")) {
                             wrong.add(CHECKOUT.relativize(file) + ": there is no " + each.group());
                         }
                     }
