@@ -55,14 +55,7 @@ final class ClientSession {
 
     /** Prepares a queue that this node leads. */
     static ClientSession over(Cluster cluster, String name, int leader) throws Exception {
-        for (int node = 1; node <= 3; node++) {
-            if (!cluster.isRunning(node)) {
-                cluster.launch(node); // a failed test may have left the node stopped
-            }
-        }
-        for (int node = 1; node <= 3; node++) {
-            cluster.awaitUsable(node);
-        }
+        cluster.startTheDead();
         ClientSession session = new ClientSession(cluster, name, leader);
         try (var connection = cluster.connect(leader)) {
             connection.createChannel().queueDeclare(session.shared(), true, false, false, null);

@@ -147,6 +147,16 @@ public abstract class BrokerCluster implements AutoCloseable {
         processes.put(name, builder.start());
     }
 
+    /** The end of a process's log, for a report that is read without the folder. */
+    String lastLines(String name) {
+        try {
+            List<String> lines = Files.readAllLines(folder.resolve(name + ".log"));
+            return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
     public Process process(String name) {
         return processes.get(name);
     }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -96,7 +97,9 @@ public final class Cluster extends BrokerCluster {
     private void deleteEach(String list) throws Exception {
         for (JsonNode each : get(list)) {
             String name = each.path("name").asString();
-            if (!list.contains("exchanges") || !(name.isEmpty() || name.startsWith("amq."))) {
+            boolean isPredeclared = list.contains("exchanges") && (name.isEmpty() || name.startsWith("amq."));
+            // An exclusive queue goes with its connection.
+            if (!isPredeclared && !each.path("exclusive").asBoolean(false)) {
                 String path = list + "/" + PercentEncoding.encode(name);
                 assertThat(api("DELETE", path, "").status()).as(path).isIn(204, 404);
             }
@@ -360,16 +363,14 @@ public final class Cluster extends BrokerCluster {
         awaitUsable(node);
     }
 
-    /** Starts the processes that an earlier test left stopped. Returns at once when all are running. */
+    /** Starts the nodes that an earlier test left stopped, and waits for those that it left starting. */
     public void startTheDead() throws IOException {
-        List<Integer> dead = new ArrayList<>();
         for (int node = 1; node <= nodes.size(); node++) {
             if (!isRunning(node)) {
                 launch(node);
-                dead.add(node);
             }
         }
-        dead.forEach(this::awaitUsable);
+        IntStream.rangeClosed(1, nodes.size()).forEach(this::awaitUsable);
     }
 
     @Override
@@ -383,15 +384,20 @@ public final class Cluster extends BrokerCluster {
     }
 
     private void awaitReady(String name, String host, int port) {
-        Awaitility.await(name + " is usable, see " + folder())
-                .atMost(USABLE_WITHIN)
-                .pollInterval(Duration.ofMillis(200))
-                .until(() -> {
-                    assertThat(process(name).isAlive())
-                            .as("%s runs, see %s", name, folder())
-                            .isTrue();
-                    return isReady(host, port);
-                });
+        try {
+            Awaitility.await()
+                    .atMost(USABLE_WITHIN)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(200))
+                    .until(() -> !process(name).isAlive() || isReady(host, port));
+        } catch (ConditionTimeoutException e) {
+            // Otherwise each later test of this cluster would wait as long.
+            process(name).destroyForcibly().onExit().join();
+        }
+        assertThat(process(name).isAlive())
+                .withFailMessage(() ->
+                        name + " did not become usable, see " + folder() + ". Its log ends with:\n" + lastLines(name))
+                .isTrue();
     }
 
     private boolean isReady(String host, int port) throws InterruptedException {
