@@ -33,6 +33,7 @@ import io.leveret.node.lifecycle.Maintenance;
 import io.leveret.node.lifecycle.MajorityFinder;
 import io.leveret.node.lifecycle.MemberCommands;
 import io.leveret.node.lifecycle.RestartReason;
+import io.leveret.node.lifecycle.StartWait;
 import io.leveret.node.lifecycle.SyncBeforeStop;
 import io.leveret.node.prometheus.BrokerMetrics;
 import io.leveret.node.runtime.CloseStack;
@@ -254,13 +255,13 @@ final class Broker implements MemberCommands.OpenBroker {
         FeatureKeeper features = keepFeatures();
         SeenProcesses seen = meetCluster();
         if (!config.isWitness() && !store.cluster().isFormed()) {
-            await(store.propose(config.firstStart().form(definitions, randomness)));
+            await(store.propose(config.firstStart().form(definitions, randomness)), "the cluster to form");
         }
         metrics = new BrokerMetrics(
                 control.figures(), store, replicas, connections(), journal, parts.authenticator.attempts());
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
-        await(features.announced());
+        await(features.announced(), "the cluster to record this node's feature flags");
         config.limits().applyTo(parts.memory, parts.disk);
         if (!config.isWitness()) {
             // An alarm blocks the publishers of all nodes, which would not help a witness.
@@ -272,7 +273,7 @@ final class Broker implements MemberCommands.OpenBroker {
         diskDeadline.addListener(hangingDisk);
         diskDeadline.start(faults);
         open(data.startProbe(diskDeadline, faults));
-        await(new Maintenance(store, connections(), parts.planner, loops.next()).start());
+        await(new Maintenance(store, connections(), parts.planner, loops.next()).start(), "the maintenance state");
         if (config.isWitness()) {
             LOG.info(
                     "{} is a witness: it votes. Settings for clients, definitions and shovels have no effect here",
@@ -308,7 +309,9 @@ final class Broker implements MemberCommands.OpenBroker {
         replicas.deliveredAtStop().takeFrom(data.path());
         boolean isReturning = new Rejoin(settings.metadata(data.path())).isReturning();
         forceBoots.bringUp(
-                () -> replicas.sortOut(storedAtStart, isReturning, setAside), () -> await(replicas.start()), abandoned);
+                () -> replicas.sortOut(storedAtStart, isReturning, setAside),
+                () -> await(replicas.start(), "the cluster to record this node as up"),
+                abandoned);
         PlacementController placement = open(new PlacementController(
                 store,
                 parts.alarms.exceptSuspended(seen),
@@ -330,11 +333,11 @@ final class Broker implements MemberCommands.OpenBroker {
     /** Does much of what {@link #start} does, and serves no client. */
     void rehearse() throws IOException, InterruptedException, ExecutionException {
         transport.start();
-        await(store.start());
+        await(store.start(), "the metadata");
     }
 
-    private void await(CompletionStage<?> stage) throws InterruptedException, ExecutionException {
-        CompletableFuture.anyOf(abandoned, stage.toCompletableFuture()).get();
+    private void await(CompletionStage<?> stage, String what) throws InterruptedException, ExecutionException {
+        new StartWait(abandoned).until(stage, () -> what);
     }
 
     /** A node without a majority stops serving, because the other nodes may decide otherwise without it. */

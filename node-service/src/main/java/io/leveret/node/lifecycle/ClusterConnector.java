@@ -5,7 +5,6 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.discovery.RosterKeeper;
 import io.leveret.node.cluster.membership.HazelcastMembership;
-import io.leveret.node.cluster.membership.MembershipSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
@@ -17,12 +16,12 @@ import io.leveret.node.cluster.raft.Renaming;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.coordination.RaftPeerListener;
 import io.leveret.node.coordination.SeenProcesses;
-import io.leveret.node.runtime.BackgroundStart;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.FaultHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -69,27 +68,29 @@ public record ClusterConnector(
         linkTo(roster);
         if (settings.config().standby() == null) {
             // A node with a standby is alone in its cluster, and takes over sooner without this.
-            MembershipSettings members = settings.membership(identity);
-            // Hazelcast looks for others for some seconds. Until then the links tell who is alive.
-            opened.add(new BackgroundStart<>(
-                    "membership", () -> HazelcastMembership.start(members, faults), seen::listenTo, faults));
+            HazelcastMembership membership = new HazelcastMembership(settings.membership(identity));
+            seen.listenTo(membership);
+            membership.start(faults);
+            opened.add(membership);
         }
-        await(aborted, caughtUp);
+        StartWait wait = new StartWait(aborted);
+        wait.until(
+                caughtUp, () -> "the metadata of a majority; Raft leader: " + leader() + ", voters: " + store.voters());
         while (!settings.config()
                 .self()
                 .equals(store.cluster().addresses().get(settings.config().nodeName()))) {
             List<MemberAddress> voters = roster.members().stream()
                     .filter(each -> store.voters().contains(each.name()))
                     .toList();
-            await(
-                    aborted,
+            wait.until(
                     store.propose(new ClusterCommand.PutAddress(
                                     settings.config().self(), voters))
-                            .handle((outcome, failure) -> true));
+                            .handle((outcome, failure) -> true),
+                    () -> "the cluster to record this node's address");
         }
         Renaming.finish(MetadataFolder.in(data.path()), store, aborted);
         opened.add(new RosterKeeper(store, new RosterFile(data.path()), roster.clusterId(), this::linkTo, faults));
-        await(aborted, progress.confirmed());
+        wait.until(progress.confirmed(), () -> "links to a majority that has the same metadata as this node");
         return seen;
     }
 
@@ -101,8 +102,7 @@ public record ClusterConnector(
                         each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
     }
 
-    private static void await(CompletableFuture<?> aborted, CompletionStage<?> stage)
-            throws InterruptedException, ExecutionException {
-        CompletableFuture.anyOf(aborted, stage.toCompletableFuture()).get();
+    private String leader() {
+        return Objects.toString(store.raftLeader(), "none");
     }
 }

@@ -1,76 +1,146 @@
 package io.leveret.node.cluster.membership;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import io.leveret.model.NodeName;
+import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.FaultHandler;
 import java.io.Closeable;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Membership by Hazelcast. Hazelcast only maintains the list of members: it stores no data, runs no code and accepts no
  * clients. After a network split a member returns with another Hazelcast id. So each event triggers a comparison of the
- * whole list with the previous one, and a process is identified by its data directory and boot. Events arrive on one
- * thread of Hazelcast.
+ * whole list with the previous one, and a process is identified by its data directory and boot.
+ *
+ * <p>Hazelcast shuts itself down when the others refuse it, as they do while they merge after a split. It is then started
+ * again, and the list is empty meanwhile. Events arrive on a thread of Hazelcast.
  */
 public final class HazelcastMembership implements Membership, Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(HazelcastMembership.class);
+    private static final long RESTART_SECONDS = 2;
+    private static final long CLOSE_SECONDS_MAX = 10;
     /**
      * A start cannot be aborted, and may take longer than its broker waits when it closes. The next broker of the process then
      * waits for the port.
      */
     private static final Map<String, Semaphore> ADDRESSES = new ConcurrentHashMap<>();
 
-    private final Semaphore address;
-    private final HazelcastInstance hazelcast;
+    private final MembershipSettings settings;
     private final MemberList list;
-    private final FaultHandler faults;
-    /** The membership was closed, or its end was reported. */
-    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> waiting = new CompletableFuture<>();
+    private volatile boolean isClosed;
+    private boolean hasRun;
 
-    private HazelcastMembership(
-            MembershipSettings settings, HazelcastInstance hazelcast, Semaphore address, FaultHandler faults) {
-        this.address = address;
-        this.hazelcast = hazelcast;
+    public HazelcastMembership(MembershipSettings settings) {
+        this.settings = settings;
         this.list = new MemberList(settings.self().tickSeconds());
-        this.faults = faults;
     }
 
     /**
-     * Binds the address and looks for other members for some seconds. Continues alone if it finds none.
+     * Binds the address and looks for other members, in the background.
      *
-     * @param faults notified when Hazelcast shuts itself down, for example when it cannot join again after a split.
-     *     Without membership the node does not know which nodes are alive, so it must stop
+     * @param faults notified when the address cannot be bound
      */
-    public static HazelcastMembership start(MembershipSettings settings, FaultHandler faults) {
+    public void start(FaultHandler faults) {
+        try (BlockingThread thread =
+                new BlockingThread("membership", fault -> faults.fatal("membership cannot start", fault))) {
+            thread.execute(this::keepRunning);
+        }
+    }
+
+    private void keepRunning() {
         Semaphore address =
                 ADDRESSES.computeIfAbsent(settings.self().node() + " " + settings.port(), any -> new Semaphore(1));
         address.acquireUninterruptibly();
-        HazelcastInstance hazelcast = null;
         try {
-            hazelcast = Hazelcast.newHazelcastInstance(HazelcastTuning.of(settings));
-        } finally {
-            if (hazelcast == null) {
-                address.release();
+            while (!isClosed) {
+                String reason = runEngine();
+                hasRun = true;
+                CompletableFuture<Boolean> pause = nextWait();
+                if (!isClosed) {
+                    LOG.warn(
+                            "restarting Hazelcast, because {}. The links between the nodes detect failures meanwhile",
+                            reason);
+                }
+                pause.completeOnTimeout(true, RESTART_SECONDS, TimeUnit.SECONDS).join();
             }
+        } finally {
+            address.release();
+            stopped.complete(true);
         }
-        HazelcastMembership membership = new HazelcastMembership(settings, hazelcast, address, faults);
-        hazelcast.getLifecycleService().addLifecycleListener(membership::lifecycleChanged);
-        hazelcast.getCluster().addMembershipListener(membership.new Events());
-        membership.compare();
-        return membership;
+    }
+
+    /** A wait that {@link #close} ends. */
+    private CompletableFuture<Boolean> nextWait() {
+        CompletableFuture<Boolean> next = new CompletableFuture<>();
+        waiting = next;
+        if (isClosed) {
+            next.complete(true);
+        }
+        return next;
+    }
+
+    /** Blocks while Hazelcast runs, and returns why it has ended. */
+    private String runEngine() {
+        HazelcastInstance engine;
+        try {
+            engine = Hazelcast.newHazelcastInstance(HazelcastTuning.of(settings));
+        } catch (IllegalStateException e) {
+            return "it could not join the other members";
+        } catch (HazelcastException e) {
+            if (!hasRun) {
+                throw e;
+            }
+            return "it could not start: " + e.getMessage();
+        }
+        try {
+            follow(engine);
+        } catch (IllegalStateException e) {
+            LOG.debug("Hazelcast ended just after its start", e);
+        } finally {
+            // As after a kill, because there is nothing to hand over.
+            engine.getLifecycleService().terminate();
+            list.clear();
+        }
+        return "it shut itself down";
+    }
+
+    private void follow(HazelcastInstance engine) {
+        CompletableFuture<Boolean> end = nextWait();
+        engine.getLifecycleService().addLifecycleListener(event -> {
+            if (event.getState() == LifecycleState.SHUTDOWN) {
+                end.complete(true);
+            }
+        });
+        Events events = new Events(engine.getCluster());
+        engine.getCluster().addMembershipListener(events);
+        events.compare();
+        end.join();
     }
 
     /** The events of Hazelcast. The kind of change does not matter. */
     private final class Events implements com.hazelcast.cluster.MembershipListener {
+        private final Cluster cluster;
+
+        Events(Cluster cluster) {
+            this.cluster = cluster;
+        }
+
         @Override
         public void memberAdded(MembershipEvent event) {
             compare();
@@ -80,33 +150,23 @@ public final class HazelcastMembership implements Membership, Closeable {
         public void memberRemoved(MembershipEvent event) {
             compare();
         }
-    }
 
-    private void lifecycleChanged(LifecycleEvent event) {
-        LifecycleState state = event.getState();
-        boolean isEnd = state == LifecycleState.SHUTTING_DOWN || state == LifecycleState.SHUTDOWN;
-        if (isEnd && hasEnded.compareAndSet(false, true)) {
-            faults.fatal(
-                    "membership ended, so this node does not know which nodes are alive",
-                    new IllegalStateException("Hazelcast shut itself down"));
+        void compare() {
+            list.compare(this::seen);
         }
-    }
 
-    private SortedMap<NodeName, Member> seen() {
-        TreeMap<NodeName, Member> seen = new TreeMap<>();
-        for (com.hazelcast.cluster.Member each : hazelcast.getCluster().getMembers()) {
-            Member member = MemberAttributes.read(each.getAttributes());
-            // Two processes of one node can be listed while the failure of the earlier one is not yet detected. The
-            // later one counts.
-            if (member != null) {
-                seen.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
+        private SortedMap<NodeName, Member> seen() {
+            TreeMap<NodeName, Member> seen = new TreeMap<>();
+            for (com.hazelcast.cluster.Member each : cluster.getMembers()) {
+                Member member = MemberAttributes.read(each.getAttributes());
+                // Two processes of one node can be listed while the failure of the earlier one is not yet detected. The
+                // later one counts.
+                if (member != null) {
+                    seen.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
+                }
             }
+            return Collections.unmodifiableSortedMap(seen);
         }
-        return Collections.unmodifiableSortedMap(seen);
-    }
-
-    private void compare() {
-        list.compare(this::seen);
     }
 
     @Override
@@ -119,13 +179,11 @@ public final class HazelcastMembership implements Membership, Closeable {
         list.addListener(listener);
     }
 
-    /** Leaves at once, as after a kill, because there is nothing to hand over. */
+    /** After {@link #start}. Waits for some seconds at most, because a start of Hazelcast may wait for other nodes. */
     @Override
     public void close() {
-        hasEnded.set(true);
-        hazelcast.getLifecycleService().terminate();
-        if (address.availablePermits() == 0) {
-            address.release();
-        }
+        isClosed = true;
+        waiting.complete(true);
+        stopped.completeOnTimeout(false, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).join();
     }
 }

@@ -51,6 +51,8 @@ final class HazelcastTuning {
         config.setInstanceName(
                 "leveret " + settings.self().node() + " " + settings.self().boot() + " " + settings.port());
         config.setProperty(ClusterProperty.LOGGING_TYPE.getName(), "slf4j");
+        // Each line would begin with the cluster name, which is the only password that Hazelcast has.
+        set(config, ClusterProperty.LOGGING_ENABLE_DETAILS, false);
         network(config, settings);
         liveness(config, settings);
         nothingElse(config);

@@ -34,6 +34,11 @@ final class MemberList {
         listeners.add(listener);
     }
 
+    /** Nothing is known any more. That says nothing about the members, so it is not reported. */
+    synchronized void clear() {
+        members.set(Collections.emptySortedMap());
+    }
+
     /**
      * Reads the list and reports the differences. Calls run one after the other, so that an older list never replaces a
      * newer one.

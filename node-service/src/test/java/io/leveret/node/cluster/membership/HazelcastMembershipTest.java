@@ -6,11 +6,17 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.client.HazelcastClient;
 import com.hazelcast.client.config.ClientConfig;
+import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import io.leveret.model.NodeName;
 import io.leveret.node.FreePorts;
+import io.leveret.node.LoggedLines;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +51,20 @@ class HazelcastMembershipTest {
     }
 
     private HazelcastMembership start(MembershipSettings settings) {
-        HazelcastMembership membership = HazelcastMembership.start(settings, (what, cause) -> faults.add(what));
+        HazelcastMembership membership = begin(settings);
+        await().until(() -> !membership.members().isEmpty());
+        return membership;
+    }
+
+    private HazelcastMembership begin(MembershipSettings settings) {
+        HazelcastMembership membership = new HazelcastMembership(settings);
+        membership.start((what, cause) -> faults.add(what));
         open.add(membership);
         return membership;
+    }
+
+    private static HazelcastInstance engine(MembershipSettings settings) {
+        return Hazelcast.getHazelcastInstanceByName(HazelcastTuning.of(settings).getInstanceName());
     }
 
     @Test
@@ -94,21 +111,33 @@ class HazelcastMembershipTest {
         assertThatThrownBy(() -> HazelcastClient.newHazelcastClient(client)).isInstanceOf(IllegalStateException.class);
     }
 
-    /** Without the engine, the node would no longer notice nodes that come or go. */
+    /** Hazelcast freezes its cluster while it merges after a split. Anybody who knows the cluster name can end it. */
     @Test
-    void theNodeStopsWhenTheEngineStopsUnexpectedly() {
+    void anEngineThatIsRefusedOrEndedStartsAgain() {
         List<Integer> ports = FreePorts.choose(2);
-        HazelcastMembership closed = start(settings("a", 1, ports.get(0), ports, "secret"));
-        closed.close();
-        assertThat(faults).as("closed on purpose").isEmpty();
+        MembershipSettings first = settings("a", 1, ports.get(0), ports, "secret");
+        HazelcastMembership a = start(first);
+        engine(first).getCluster().changeClusterState(ClusterState.FROZEN);
+        HazelcastMembership b;
+        try (LoggedLines log = new LoggedLines()) {
+            b = begin(settings("b", 1, ports.get(1), ports, "secret"));
+            log.await("could not join");
+            engine(first).getCluster().changeClusterState(ClusterState.ACTIVE);
+            await().until(() -> a.members().size() == 2 && b.members().size() == 2);
 
-        MembershipSettings settings = settings("b", 1, ports.get(1), ports, "secret");
-        start(settings);
-        Hazelcast.getHazelcastInstanceByName(HazelcastTuning.of(settings).getInstanceName())
-                .getLifecycleService()
-                .terminate();
-        await().until(() -> !faults.isEmpty());
-        assertThat(faults).containsExactly("membership ended, so this node does not know which nodes are alive");
+            engine(first).getLifecycleService().terminate();
+            log.await("it shut itself down");
+        }
+        await().until(() -> a.members().size() == 2 && b.members().size() == 2);
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void aTakenPortStopsTheNode() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            begin(settings("a", 1, taken.getLocalPort(), List.of(), "secret"));
+            await().untilAsserted(() -> assertThat(faults).containsExactly("membership cannot start"));
+        }
     }
 
     @Test
