@@ -19,6 +19,7 @@ import io.leveret.node.broker.definitions.BindingOrder.Target;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +219,7 @@ public final class DefinitionsImage {
     }
 
     /** The bindings with this exchange as source. The implicit bindings of the default exchange are not included. */
-    public Set<BindingDefinition> bindingsFrom(ExchangeName source) {
+    public NavigableSet<BindingDefinition> bindingsFrom(ExchangeName source) {
         return from(source);
     }
 

@@ -14,13 +14,26 @@ import org.jspecify.annotations.Nullable;
 public final class Routing {
     private Routing() {}
 
+    /** What a route depends on, and so for which other messages it holds. Each constant includes those before it. */
+    public enum Basis {
+        /** Nothing of the message: only fanout exchanges were on the way. */
+        NOTHING,
+        /** The routing keys. */
+        KEYS,
+        /** Headers or other properties. */
+        PROPERTIES;
+
+        Basis and(Basis other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+    }
+
     /**
      * The result of one routing.
      *
      * @param queues names, each once, in the order in which they were found
-     * @param isByKeys false when some exchange on the way looked at headers
      */
-    public record Result(Set<String> queues, boolean isByKeys) {}
+    public record Result(Set<String> queues, Basis basis) {}
 
     /**
      * Finds the destinations of a message.
@@ -31,21 +44,22 @@ public final class Routing {
     public static Result route(Exchange start, RoutingKeys keys, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
         matches.addExchange(start.definition().name().value());
-        boolean isByKeys = true;
+        Basis basis = Basis.NOTHING;
         for (String name = matches.exchanges().poll();
                 name != null;
                 name = matches.exchanges().poll()) {
             if (name.isEmpty()) {
+                basis = basis.and(Basis.KEYS);
                 toDefault(keys.routingKeys(), matches);
                 continue;
             }
             Exchange exchange = name.equals(start.definition().name().value()) ? start : exchanges.apply(name);
             if (exchange != null) {
-                isByKeys &= !exchange.isByHeaders();
+                basis = basis.and(exchange.basis());
                 exchange.match(keys, matches);
             }
         }
-        return new Result(matches.queues(), isByKeys);
+        return new Result(matches.queues(), basis);
     }
 
     private static void toDefault(Collection<String> routingKeys, Matches matches) {

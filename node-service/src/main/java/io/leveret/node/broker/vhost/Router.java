@@ -16,28 +16,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the messages of one vhost. Any thread. The usual message, without copy headers and to an exchange that does
- * not look at headers, costs two look-ups and one per queue; its properties are not even decoded. Handles are asked for
+ * not look at headers, costs three look-ups and one per queue; its properties are not even decoded. Handles are asked for
  * each time, since a queue that was deleted and declared again has another.
  */
 final class Router {
-    /** The number of queue names in the cache of the default exchange. When it is reached, the cache is cleared. */
-    private static final int NAMES_MAX = 10_000;
-
     private final VhostName vhost;
     private final VhostServices services;
-    private final ExchangeCache exchanges;
-    private final Map<String, QueueName> names = new ConcurrentHashMap<>();
+    private final RouteCache routes;
     private final QueueName copies;
 
-    Router(VhostName vhost, VhostServices services) {
+    Router(VhostName vhost, VhostServices services, RouteCache routes) {
         this.vhost = vhost;
         this.services = services;
-        this.exchanges = new ExchangeCache(vhost);
+        this.routes = routes;
         this.copies = new QueueName(vhost, QueueKind.STANDBY_NAME);
     }
 
@@ -51,8 +46,8 @@ final class Router {
         if (message.exchange().isEmpty()) {
             return hasCopies ? routeCopies(message, null) : toQueue(message);
         }
-        ExchangeCache.Entry entry =
-                exchanges.find(message.exchange(), services.definitions().image());
+        RouteCache.Entry entry =
+                routes.find(vhost, message.exchange(), services.definitions().image());
         if (entry == null) {
             throw new BrokerException(
                     Kind.NOT_FOUND, "no exchange '" + message.exchange() + "' in vhost '" + vhost + "'");
@@ -69,10 +64,8 @@ final class Router {
         List<QueueName> queues = entry.known(message.routingKey());
         if (queues == null) {
             MessageProperties properties = MessageProperties.of(message);
-            queues = exchanges.route(
-                    entry,
-                    message.routingKey(),
-                    new RoutingKeys(List.of(message.routingKey()), properties.headers(), properties));
+            queues = routes.route(
+                    entry, new RoutingKeys(List.of(message.routingKey()), properties.headers(), properties));
         }
         return new Routed(message, handles(queues));
     }
@@ -112,7 +105,7 @@ final class Router {
                 : new Routed(message, List.of(handle));
     }
 
-    private Routed routeCopies(Message message, ExchangeCache.@Nullable Entry entry) {
+    private Routed routeCopies(Message message, RouteCache.@Nullable Entry entry) {
         MessageProperties properties = MessageProperties.of(message);
         Map<String, @Nullable Object> headers = properties.headers();
         CopyHeaders.fault(headers).ifPresent(fault -> {
@@ -122,7 +115,7 @@ final class Router {
         List<QueueName> queues = entry == null
                 ? new LinkedHashSet<>(keys)
                         .stream().filter(Routing::isAddressable).map(this::name).toList()
-                : exchanges.route(entry, message.routingKey(), new RoutingKeys(keys, headers, properties));
+                : routes.route(entry, new RoutingKeys(keys, headers, properties));
         Message shown = CopyHeaders.hasBcc(headers) ? withoutBcc(message) : message;
         return new Routed(shown, handles(queues), entry == null ? replies(keys) : List.of());
     }
@@ -163,14 +156,6 @@ final class Router {
     }
 
     private QueueName name(String queue) {
-        QueueName known = names.get(queue);
-        if (known == null) {
-            if (names.size() >= NAMES_MAX) {
-                names.clear();
-            }
-            known = new QueueName(vhost, queue);
-            names.put(queue, known);
-        }
-        return known;
+        return new QueueName(vhost, queue);
     }
 }

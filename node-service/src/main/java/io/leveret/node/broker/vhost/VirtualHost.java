@@ -50,11 +50,12 @@ public final class VirtualHost {
      *
      * @param declares counts the declarations of queues
      */
-    VirtualHost(VhostName name, VhostServices services, LongAdder declares, InternalPublisher notices) {
+    VirtualHost(
+            VhostName name, VhostServices services, LongAdder declares, InternalPublisher notices, RouteCache routes) {
         this.name = name;
         this.services = services;
         this.declares = declares;
-        this.router = new Router(name, services);
+        this.router = new Router(name, services, routes);
         this.policies = new PolicyMatchers();
         this.firehose =
                 new Firehose(name, services.definitions(), message -> notices.publish(this::routeInside, message));

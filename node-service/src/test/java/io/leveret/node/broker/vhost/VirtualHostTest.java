@@ -180,14 +180,50 @@ class VirtualHostTest extends VhostFixture {
     }
 
     @Test
-    void theRouteCachesAreBounded() {
-        declare("a");
-        now(vhost.bindQueue("a", "amq.topic", "#", Map.of(), ME));
-        for (int i = 0; i < 25_000; i++) {
-            assertThat(vhost.route(message("amq.topic", "k" + i)).queues()).hasSize(1);
-            vhost.route(message("", "k" + i));
+    void theRoutesOfAllExchangesTogetherAreBounded() {
+        for (int i = 0; i < 200; i++) {
+            declare("q" + i);
+            now(vhost.bindQueue("q" + i, "amq.topic", "#", Map.of(), ME));
         }
-        assertThat(routed("amq.topic", "k1")).containsExactly("a");
+
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(vhost.route(message("amq.topic", "k" + i)).queues()).hasSize(200);
+            assertThat(vhosts.routes().bytes()).isLessThanOrEqualTo(RouteCache.BYTES_MAX);
+        }
+    }
+
+    @Test
+    void aFanoutHasOneRouteForAllKeysWhichGoesWithTheExchange() {
+        declare("a");
+        now(vhost.declareExchange(exchange("news", "fanout")));
+        now(vhost.bindQueue("a", "news", "", Map.of(), ME));
+        routed("news", "first");
+        long one = vhosts.routes().bytes();
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(routed("news", "k" + i)).containsExactly("a");
+        }
+        assertThat(vhosts.routes().bytes()).isPositive().isEqualTo(one);
+
+        now(vhost.deleteExchange("news", false));
+        assertThat(vhosts.routes().bytes()).isZero();
+    }
+
+    @Test
+    void aFanoutWithoutBindingsRoutesByTheKeysOfItsAlternate() {
+        declare("a", "b");
+        now(vhost.declareExchange(exchange("news", "fanout", "alternate-exchange", "")));
+
+        assertThat(routed("news", "a")).containsExactly("a");
+        assertThat(routed("news", "b")).containsExactly("b");
+    }
+
+    @Test
+    void aDeletedVhostIsForgottenWithoutALookUp() {
+        definitions.agree(new DefinitionChange.DeleteVhost(ROOT));
+        definitions.agree(new DefinitionChange.PutVhost(new VhostDefinition(ROOT, "", List.of())));
+
+        assertThat(vhosts.find(ROOT)).isNotSameAs(vhost);
     }
 
     @Test
