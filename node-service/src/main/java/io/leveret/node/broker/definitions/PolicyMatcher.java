@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
@@ -9,14 +10,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +56,37 @@ public final class PolicyMatcher {
             Collection<PolicyDefinition> policies,
             Collection<PolicyDefinition> operatorPolicies,
             Consumer<String> warnings) {
+        this(warnings, with(List.of(), policies), with(List.of(), operatorPolicies));
+    }
+
+    private PolicyMatcher(Consumer<String> warnings, List<Row> policies, List<Row> operatorPolicies) {
         this.warnings = warnings;
-        this.policies = rows(policies);
-        this.operatorPolicies = rows(operatorPolicies);
+        this.policies = policies;
+        this.operatorPolicies = operatorPolicies;
+    }
+
+    /** The matcher after a change. Only the added policies are compiled. */
+    PolicyMatcher after(PolicyDifference ofPolicies, PolicyDifference ofOperatorPolicies) {
+        return new PolicyMatcher(
+                warnings,
+                with(without(policies, ofPolicies.removed()), ofPolicies.added()),
+                with(without(operatorPolicies, ofOperatorPolicies.removed()), ofOperatorPolicies.added()));
+    }
+
+    /** The queues of a vhost whose policy may differ between two images: those that a changed policy matches or matched. */
+    public static List<QueueDefinition> queuesAffected(
+            DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
+        List<PolicyDefinition> changed = new ArrayList<>();
+        for (PolicyDifference each : List.of(
+                PolicyDifference.between(before.policies(vhost), after.policies(vhost)),
+                PolicyDifference.between(before.operatorPolicies(vhost), after.operatorPolicies(vhost)))) {
+            changed.addAll(each.removed());
+            changed.addAll(each.added());
+        }
+        PolicyMatcher matcher = new PolicyMatcher(changed, List.of());
+        return after.allQueues(vhost).values().stream()
+                .filter(queue -> !matcher.matchingQueue(queue).isEmpty())
+                .toList();
     }
 
     /**
@@ -133,13 +165,23 @@ public final class PolicyMatcher {
         return isFound.orElse(false);
     }
 
-    private static List<Row> rows(Collection<PolicyDefinition> policies) {
-        List<Row> rows = new ArrayList<>();
-        for (PolicyDefinition policy : policies.stream().sorted(BEST_FIRST).toList()) {
+    private static List<Row> without(List<Row> known, List<PolicyDefinition> removed) {
+        if (removed.isEmpty()) {
+            return known;
+        }
+        Set<String> names = removed.stream().map(PolicyDefinition::name).collect(Collectors.toSet());
+        return known.stream().filter(row -> !names.contains(row.policy.name())).toList();
+    }
+
+    private static List<Row> with(List<Row> known, Collection<PolicyDefinition> added) {
+        List<Row> rows = new ArrayList<>(known);
+        for (PolicyDefinition policy : added) {
             try {
                 boolean isForClassicQueues = policy.applyTo().coversClassicQueues()
                         && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
-                rows.add(new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues, new AtomicBoolean()));
+                Row row = new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues, new AtomicBoolean());
+                int place = Collections.binarySearch(rows, row, Comparator.comparing(Row::policy, BEST_FIRST));
+                rows.add(place < 0 ? -place - 1 : place, row);
             } catch (IllegalArgumentException e) {
                 // Another version has accepted the policy.
                 continue;
