@@ -322,6 +322,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 window,
                 config.limits().messageBytesMax(),
                 new BodyBudget(registry.bodies(), executor, reading),
+                registry.admission(),
                 done.hasCapability("consumer_cancel_notify"),
                 done.isQosPerChannel(),
                 registry.events(),
