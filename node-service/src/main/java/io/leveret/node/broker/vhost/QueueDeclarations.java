@@ -208,12 +208,12 @@ final class QueueDeclarations {
                 return locked(name);
             }
             return countsBeforeDelete(name, isIfUnused || isIfEmpty)
-                    .thenCompose(counts -> deleteCounted(name, counts, isIfUnused, isIfEmpty, owner));
+                    .thenCompose(counts -> deleteCounted(name, counts, isIfUnused, isIfEmpty));
         });
     }
 
     private CompletionStage<Long> deleteCounted(
-            QueueName name, QueueCounts counts, boolean isIfUnused, boolean isIfEmpty, String owner) {
+            QueueName name, QueueCounts counts, boolean isIfUnused, boolean isIfEmpty) {
         if (isIfEmpty && counts.ready() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " not empty");
         }
@@ -222,10 +222,7 @@ final class QueueDeclarations {
         }
         return agreement
                 .on(new DefinitionChange.DeleteQueue(name))
-                .thenApply(outcome -> {
-                    exclusive.deleted(owner, name);
-                    return counts.ready();
-                })
+                .thenApply(outcome -> counts.ready())
                 .exceptionallyCompose(fault -> isNotFound(fault)
                         ? CompletableFuture.completedFuture(0L)
                         : failed(DefinitionSubmitter.asRefusal(fault)));

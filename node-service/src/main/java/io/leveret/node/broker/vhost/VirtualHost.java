@@ -59,7 +59,7 @@ public final class VirtualHost {
         this.policies = new PolicyMatchers();
         this.firehose =
                 new Firehose(name, services.definitions(), message -> notices.publish(this::routeInside, message));
-        this.exclusive = new ExclusiveQueues();
+        this.exclusive = new ExclusiveQueues(services.definitions());
         DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
         this.queues = new QueueDeclarations(name, services, agreement, exclusive);
         this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), agreement);
