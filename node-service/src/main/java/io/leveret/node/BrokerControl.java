@@ -97,6 +97,7 @@ final class BrokerControl {
                 config.shown(),
                 () -> certificates(config),
                 base.version(),
+                config.limits().server().messageBytesMax(),
                 base.randomness(),
                 base.loops().next());
     }

@@ -164,6 +164,7 @@ class PeersTest {
                 Map.of(),
                 List::of,
                 "1",
+                1,
                 randomness,
                 loops.next());
     }

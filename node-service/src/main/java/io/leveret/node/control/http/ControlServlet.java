@@ -106,7 +106,8 @@ public final class ControlServlet extends HttpServlet {
         byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
-        BodyLimits.check(body, Runtime.getRuntime().maxMemory());
+        BodyLimits.check(
+                body, path.get(0).equals("definitions"), Runtime.getRuntime().maxMemory());
         ControlRequest signed = new ControlRequest(
                 request.getMethod(), match.parts(), query(query), headers(request), body, user(user), share);
         return match.handler().handle(signed);

@@ -32,6 +32,7 @@ import java.util.function.ToLongFunction;
  * @param bridges the shovels and other bridges of this node
  * @param staticShovels from the configuration of this node
  * @param version the version of the product
+ * @param messageBytesMax the largest message body that clients may publish
  * @param settings the variables in effect, without secrets
  * @param certificates the certificates of the listener with TLS
  */
@@ -55,6 +56,7 @@ public record ControlScope(
         Map<String, String> settings,
         ListenerCertificates.Source certificates,
         String version,
+        int messageBytesMax,
         Randomness randomness,
         SerialExecutor executor) {
 
