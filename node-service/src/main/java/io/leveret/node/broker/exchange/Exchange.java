@@ -21,7 +21,7 @@ public final class Exchange {
     private final ExchangeDefinition definition;
     private final @Nullable String alternate;
     private final BindingTable table;
-    private final Routing.Basis basis;
+    private final RouteBasis basis;
 
     /**
      * Prepares an exchange.
@@ -37,12 +37,10 @@ public final class Exchange {
                 ? new DelayTable(definition, table(innerType(definition), definition, bindings))
                 : table(definition.type(), definition, bindings);
         this.basis = switch (definition.type()) {
-            case "fanout" -> Routing.Basis.NOTHING;
-            case "headers", DelayQueue.TYPE -> Routing.Basis.PROPERTIES;
+            case "fanout" -> RouteBasis.NOTHING;
+            case "headers", DelayQueue.TYPE -> RouteBasis.PROPERTIES;
             default ->
-                table instanceof HashTable hash && !hash.isByRoutingKey()
-                        ? Routing.Basis.PROPERTIES
-                        : Routing.Basis.KEYS;
+                table instanceof HashTable hash && !hash.isByRoutingKey() ? RouteBasis.PROPERTIES : RouteBasis.KEYS;
         };
     }
 
@@ -102,7 +100,7 @@ public final class Exchange {
         return definition;
     }
 
-    Routing.Basis basis() {
+    RouteBasis basis() {
         return basis;
     }
 

@@ -14,26 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class Routing {
     private Routing() {}
 
-    /** What a route depends on, and so for which other messages it holds. Each constant includes those before it. */
-    public enum Basis {
-        /** Nothing of the message: only fanout exchanges were on the way. */
-        NOTHING,
-        /** The routing keys. */
-        KEYS,
-        /** Headers or other properties. */
-        PROPERTIES;
-
-        Basis and(Basis other) {
-            return compareTo(other) >= 0 ? this : other;
-        }
-    }
-
     /**
      * The result of one routing.
      *
      * @param queues names, each once, in the order in which they were found
      */
-    public record Result(Set<String> queues, Basis basis) {}
+    public record Result(Set<String> queues, RouteBasis basis) {}
 
     /**
      * Finds the destinations of a message.
@@ -44,12 +30,12 @@ public final class Routing {
     public static Result route(Exchange start, RoutingKeys keys, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
         matches.addExchange(start.definition().name().value());
-        Basis basis = Basis.NOTHING;
+        RouteBasis basis = RouteBasis.NOTHING;
         for (String name = matches.exchanges().poll();
                 name != null;
                 name = matches.exchanges().poll()) {
             if (name.isEmpty()) {
-                basis = basis.and(Basis.KEYS);
+                basis = basis.and(RouteBasis.KEYS);
                 toDefault(keys.routingKeys(), matches);
                 continue;
             }

@@ -9,6 +9,7 @@ import io.leveret.model.definition.PolicyKeys;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.broker.exchange.Exchange;
+import io.leveret.node.broker.exchange.RouteBasis;
 import io.leveret.node.broker.exchange.Routing;
 import io.leveret.node.broker.exchange.RoutingKeys;
 import java.util.ArrayList;
@@ -106,10 +107,10 @@ final class RouteCache {
             }
         }
         String key = keys.routingKeys().get(0);
-        if (result.basis() == Routing.Basis.NOTHING) {
+        if (result.basis() == RouteBasis.NOTHING) {
             entry.forAnyKey = queues;
             count(entry.generation, "", queues);
-        } else if (result.basis() == Routing.Basis.KEYS && keys.routingKeys().size() == 1) {
+        } else if (result.basis() == RouteBasis.KEYS && keys.routingKeys().size() == 1) {
             entry.byKey.put(key, queues);
             count(entry.generation, key, queues);
         }

@@ -273,7 +273,7 @@ class RoutingTest {
         Set<String> found = new HashSet<>();
         for (int i = 0; i < 50; i++) {
             Routing.Result result = route("hash", Map.of("id", i), "same");
-            assertThat(result.basis()).isEqualTo(Routing.Basis.PROPERTIES);
+            assertThat(result.basis()).isEqualTo(RouteBasis.PROPERTIES);
             found.addAll(result.queues());
             assertThat(route("hash", Map.of("id", i), "other").queues()).isEqualTo(result.queues());
         }
@@ -299,7 +299,7 @@ class RoutingTest {
         for (Object none : List.of(-5, 0, "soon")) {
             assertThat(route("e", Map.of("x-delay", none), "a.b").queues()).containsExactly("q");
         }
-        assertThat(route("e", Map.of(), "a.b")).isEqualTo(new Routing.Result(Set.of("q"), Routing.Basis.PROPERTIES));
+        assertThat(route("e", Map.of(), "a.b")).isEqualTo(new Routing.Result(Set.of("q"), RouteBasis.PROPERTIES));
         assertThat(Exchange.fault(of("x-delayed-message", Map.of("x-delayed-type", "x-delayed-message"))))
                 .contains("Invalid argument, 'x-delayed-type' must be an existing exchange type");
         assertThat(Exchange.fault(of("x-delayed-message", Map.of("x-delayed-type", "fanout"))))
@@ -386,8 +386,8 @@ class RoutingTest {
     void aResultSaysWhetherOnlyRoutingKeysDecidedIt() {
         declare("d", "direct", null, toExchange("d", "h", "k"), toQueue("d", "q", "other"));
         declare("h", "headers", null);
-        assertThat(route("d", Map.of(), "k").basis()).isEqualTo(Routing.Basis.PROPERTIES);
-        assertThat(route("d", Map.of(), "other").basis()).isEqualTo(Routing.Basis.KEYS);
+        assertThat(route("d", Map.of(), "k").basis()).isEqualTo(RouteBasis.PROPERTIES);
+        assertThat(route("d", Map.of(), "other").basis()).isEqualTo(RouteBasis.KEYS);
         assertThat(Exchange.isKnownType("direct")).isTrue();
         assertThat(Exchange.isKnownType("x-random")).isFalse();
     }
