@@ -70,7 +70,7 @@ public final class BodyMemory {
             if (bytes > bodyBytesMax()) {
                 throw new RefusedException(
                         413,
-                        "the body needs an admin with a heap of " + (bytes * COPIES >> 20) + " MiB, and this one has "
+                        "the body needs an admin with a heap of " + ((bytes * COPIES) >> 20) + " MiB, and this one has "
                                 + (heapBytes >> 20) + ". Send it in parts, or raise -Xmx in LEVERET_ADMIN_JAVA_OPTS");
             }
             int wanted =

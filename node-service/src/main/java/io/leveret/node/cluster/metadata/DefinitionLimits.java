@@ -91,7 +91,7 @@ public final class DefinitionLimits implements MetadataListener {
     private @Nullable String heapFault(long more, DefinitionChange change, ClusterImage image) {
         return used(image) + proposedBytes.get() + more > heapBytes / 2 && isNew(change, image.definitions())
                 ? "the queues, exchanges, bindings, users and vhosts on node " + self + " have reached their limit of "
-                        + (heapBytes / 2 >> 20) + " MiB, half of its heap. Delete some, or raise -Xmx"
+                        + ((heapBytes / 2) >> 20) + " MiB, half of its heap. Delete some, or raise -Xmx"
                 : null;
     }
 
