@@ -64,4 +64,14 @@ class BrokerAddressTest {
                         client.getVirtualHost()))
                 .isEqualTo(List.of("a_user", "pass_@word", host, 7673, "a_b"));
     }
+
+    @Test
+    void aPasswordMayHaveColons() throws Exception {
+        BrokerAddress address = BrokerAddress.parse("amqp://someone:open:ses:ame@mq:7673/a:b");
+
+        ConnectionFactory client = RemoteConnections.factory(address, null);
+
+        assertThat(List.of(client.getPassword(), client.getPort(), client.getVirtualHost()))
+                .isEqualTo(List.of("open:ses:ame", 7673, "a:b"));
+    }
 }
