@@ -443,6 +443,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), settings.electionMax());
     }
 
+    /** Whether this node is the Raft leader, and the other one has not answered it for so long. */
+    public boolean isSilent(NodeName node, Duration time) {
+        return raft.isLeader() && !raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), time);
+    }
+
     @Override
     public boolean hasMajority() {
         return majority.hasMajority();
