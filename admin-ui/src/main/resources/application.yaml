@@ -19,6 +19,7 @@ leveret:
   nodes: ${LEVERET_NODES:127.0.0.1:15681}
   secret: ${LEVERET_SECRET:}
   secret-file: ${LEVERET_SECRET_FILE:}
+  require-tls: ${LEVERET_REQUIRE_TLS:false}
 spring:
   application:
     name: leveret-admin

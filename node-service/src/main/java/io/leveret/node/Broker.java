@@ -326,7 +326,11 @@ final class Broker implements MemberCommands.OpenBroker {
     /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */
     Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
-        return new ClusterLeave(store, replicas, new DiscoveryClient(config.secret(), clock, randomness), abandoned)
+        return new ClusterLeave(
+                        store,
+                        replicas,
+                        new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired()),
+                        abandoned)
                 .run(() -> startReplicas(meetCluster()), within);
     }
 

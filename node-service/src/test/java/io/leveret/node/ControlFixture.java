@@ -28,6 +28,7 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
+import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.scope.NodeControl;
@@ -133,7 +134,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         opened.add(diskDeadline).start(faults);
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),
-                        ControlApi.servlet(this, SECRET, clock, randomness),
+                        ControlApi.servlet(this, SECRET, clock, randomness, ControlTls.NONE),
                         () -> !isStopped))
                 .port();
     }

@@ -105,6 +105,10 @@ public record NodeConfig(
                 ShownSettings.variables(environment));
     }
 
+    public boolean isTlsRequired() {
+        return tls != null && tls.isRequired();
+    }
+
     public boolean isWitness() {
         return role == NodeRole.WITNESS;
     }

@@ -66,7 +66,12 @@ public final class ControlServlet extends HttpServlet {
             if (e.status() != UNSIGNED) { // a client that still sends would not see the answer
                 request.getInputStream().transferTo(OutputStream.nullOutputStream());
             }
-            return new Answer(e.status(), e.body(), Map.of());
+            return new Answer(
+                    e.status(),
+                    e.body(),
+                    e.status() == Receivers.MISDIRECTED
+                            ? guard.introduction(header(request, ControlSignature.NONCE_HEADER))
+                            : Map.of());
         } catch (AccessRefusedException e) {
             ControlRefusal refusal = ControlRefusal.accessRefused();
             return new Answer(refusal.status(), refusal.body(), Map.of());
