@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -59,7 +60,7 @@ class VirtualHostTest extends VhostFixture {
     }
 
     @Test
-    void theDefaultExchangeDoesNotReachInternalQueues() {
+    void neitherTheDefaultExchangeNorAStoredBindingReachesInternalQueues() {
         declare(QueueKind.STANDBY_NAME);
         now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct")));
         now(vhost.declareExchange(exchange("detour", "direct", "alternate-exchange", "")));
@@ -67,6 +68,12 @@ class VirtualHostTest extends VhostFixture {
             assertThat(routed("", each)).isEmpty();
             assertThat(routed("", "nosuch", "CC", List.of(each))).isEmpty();
             assertThat(routed("detour", each)).isEmpty();
+            definitions.agree(new DefinitionChange.Bind(new BindingDefinition(
+                    ExchangeName.of("/", "amq.fanout"),
+                    new BindingDefinition.Destination(BindingDefinition.Kind.QUEUE, each),
+                    "",
+                    Map.of())));
+            assertThat(routed("amq.fanout", "")).isEmpty();
             assertThat(vhost.routeInside(message("", each)).queues()).isEmpty();
         }
         assertThat(routed("later", "k", "x-delay", 5)).contains("amq.delayed.later");
