@@ -6,9 +6,9 @@ import io.leveret.ctl.backup.BackupFolder.SavedQueue;
 import io.leveret.ctl.backup.MessagePages;
 import io.leveret.ctl.backup.Restore;
 import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
@@ -20,8 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -118,11 +116,7 @@ final class BackupVerbs {
     }
 
     private static Predicate<String> pattern(Call call, String option) {
-        try {
-            return Pattern.compile(call.options().getOrDefault(option, "")).asPredicate();
-        } catch (PatternSyntaxException e) {
-            throw UsageFailure.badArgument("--" + option + " is not a regular expression: " + e.getDescription());
-        }
+        return new NamePattern("--" + option, call.options().getOrDefault(option, ""));
     }
 
     private static void restore(Call call, BackupFolder folder) throws IOException {

@@ -180,6 +180,7 @@ class NodeConfigTest {
                 "LEVERET_HEARTBEAT | 70000 | is not within",
                 "LEVERET_DEFAULT_USER | shop | needs a password",
                 "LEVERET_DEFAULT_PERMISSION_READ | ( | is not a regular expression",
+                "LEVERET_DEFAULT_PERMISSION_READ | (a{1000}){1000} | is too large",
                 "LEVERET_NET_TICKTIME | 0 | is not within",
                 "LEVERET_GUEST_REMOTE | yes | neither true nor false",
                 "LEVERET_INITIAL_MEMBERS | rabbit2@localhost=h | does not name this node",
