@@ -137,7 +137,7 @@ final class BrokerControl {
                     .listeners()
                     .forEach(each -> listeners.add(new ListenerView(node, "amqp/ssl", address(each), each.getPort())));
         }
-        if (config.isWitness()) {
+        if (config.isWitness() || config.isSafeMode()) {
             listeners.clear();
         }
         listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
