@@ -18,7 +18,7 @@ final class BrokersOwnState {
         PUT vhosts/own {"tracing":true,"default_queue_type":"quorum"}
         PUT queues/own/amq.standby {"durable":true}
         PUT exchanges/own/later {"type":"x-delayed-message","durable":true,"arguments":{"x-delayed-type":"direct"}}
-        POST exchanges/own/later/publish {"routing_key":"k","payload":"m","properties":{"delivery_mode":2,"headers":{"x-delay":86400000}}}
+        POST exchanges/own/later/publish {"routing_key":"k","payload":"m","payload_encoding":"string","properties":{"delivery_mode":2,"headers":{"x-delay":86400000}}}
         PUT vhost-limits/own/max-queues {"value":1}
         """);
         assertThat(cluster.api("PUT", "/api/queues/own/first", "{}").status())
