@@ -27,8 +27,8 @@ import org.awaitility.core.ConditionFactory;
  */
 final class DockerEngine implements AutoCloseable {
     private static final Path SCRIPTS = Path.of("src/test/docker").toAbsolutePath();
-    /** Long enough to download the packages of the first image. */
-    private static final int COMMAND_SECONDS_MAX = 600;
+    /** Long enough to build both base images beside another test, which has taken ten minutes. */
+    private static final int COMMAND_SECONDS_MAX = 1_800;
 
     private static final int END_SECONDS_MAX = 60;
 
