@@ -116,7 +116,10 @@ final class Router {
                 ? new LinkedHashSet<>(keys)
                         .stream().filter(Routing::isAddressable).map(this::name).toList()
                 : routes.route(entry, new RoutingKeys(keys, headers, properties));
-        Message shown = CopyHeaders.hasBcc(headers) ? withoutBcc(message) : message;
+        // A delayed message is routed again when it is due, and no user can read it until then.
+        boolean isOnlyDelayed =
+                !queues.isEmpty() && queues.stream().allMatch(each -> QueueKind.of(each) == QueueKind.DELAY);
+        Message shown = CopyHeaders.hasBcc(headers) && !isOnlyDelayed ? withoutBcc(message) : message;
         return new Routed(shown, handles(queues), entry == null ? replies(keys) : List.of());
     }
 

@@ -137,6 +137,15 @@ class DelayedExchangeTest {
     }
 
     @Test
+    void aBlindCopyArrivesAfterTheDelayWithoutItsHeader() throws Exception {
+        Map<String, Object> headers = Map.of("x-delay", 1, "BCC", List.of("a.b"));
+        AMQP.BasicProperties blind =
+                new AMQP.BasicProperties.Builder().headers(headers).build();
+        channel.basicPublish("later", "z", blind, new byte[0]);
+        assertThat(next().getProperties().getHeaders()).containsOnlyKeys("x-delay");
+    }
+
+    @Test
     void anImportedExchangeDelays() throws Exception {
         String definitions = node.get("/definitions").body();
         channel.exchangeDelete("later");
