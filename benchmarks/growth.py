@@ -110,7 +110,7 @@ def client():
 
 def exchanges(count):
     with client() as amqp:
-        amqp.each(spec.Exchange.Declare(exchange=f"e{i}", durable=True) for i in range(count))
+        amqp.each(spec.Exchange.Declare(exchange=f"e{i}", type="direct", durable=True) for i in range(count))
         amqp.ask([each for i in range(count) for each in publish(1 + i % AT_ONCE, f"e{i}", "key")], 0)
         amqp.each(spec.Basic.Qos() for _ in amqp.channels)
         yield
@@ -234,7 +234,7 @@ def limits(node):
     for title, method in {
         "queues": lambda i: spec.Queue.Declare(queue=f"q{i}", durable=True),
         "bindings": lambda i: spec.Queue.Bind(queue="q", exchange="amq.topic", routing_key=f"user.{i}.*"),
-        "exchanges with 100 KB of arguments": lambda i: spec.Exchange.Declare(exchange=f"e{i}", durable=True, arguments=large),
+        "exchanges with 100 KB of arguments": lambda i: spec.Exchange.Declare(exchange=f"e{i}", type="direct", durable=True, arguments=large),
         "consumers": lambda i: spec.Basic.Consume(queue="q", consumer_tag=f"c{i}"),
     }.items():
         with tempfile.TemporaryDirectory() as data:
