@@ -81,6 +81,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private final Set<String> asked = new HashSet<>();
 
     private final FailureLog failures = new FailureLog();
+    private final AtomicBoolean isQueued = new AtomicBoolean();
     private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile FollowedDefinitions followed = (api, vhost) -> "this node cannot import definitions";
     private boolean isServing;
@@ -141,9 +142,19 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 || image.tasks() != seenTasks;
         seenTasks = image.tasks();
         if (isOfInterest) {
-            executor.execute(this::arrange);
+            arrangeNext();
         } else if (planners.stream().anyMatch(each -> each.isConcerned(delta))) {
             arrangeSoon();
+        }
+    }
+
+    /** An arrangement visits all bridges, so the changes that arrive before it begins share one. */
+    private void arrangeNext() {
+        if (isQueued.compareAndSet(false, true)) {
+            executor.execute(() -> {
+                isQueued.set(false);
+                arrange();
+            });
         }
     }
 
@@ -298,7 +309,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                     .whenComplete((outcome, failure) -> executor.schedule(
                             () -> {
                                 asked.remove(task);
-                                arrange();
+                                arrangeNext();
                             },
                             failure == null && !outcome.isRefused() ? 0 : AGAIN_NANOS));
         }
@@ -329,7 +340,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                     () -> executor.execute(() -> {
                         stopping.remove(task);
                         running.remove(task);
-                        arrange();
+                        arrangeNext();
                     }));
         }
     }
