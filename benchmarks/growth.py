@@ -184,7 +184,7 @@ def vhosts(count):
     delete(f"vhosts/v{i}" for i in range(count))
 
 
-KINDS = {exchanges: 1000, bindings: 2000, queues: 1000, consumers: 5000, channels: 5000, connections: 500, users: 1000,
+KINDS = {exchanges: 1000, bindings: 2000, queues: 1000, consumers: 5000, channels: 2000, connections: 500, users: 1000,
          policies: 500, vhosts: 500}
 
 
@@ -264,7 +264,9 @@ def main(jar, mode=None):
         limits(node)
     else:
         with tempfile.TemporaryDirectory() as data:
-            with node("start", data, "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads") as running:
+            # Compiler threads that stay can be subtracted, and a complete compaction leaves no garbage in the figures.
+            options = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads -XX:HeapMaximumCompactionInterval=0"
+            with node("start", data, options) as running:
                 growth(running.process.pid)
 
 

@@ -41,8 +41,9 @@ final class Admission {
     private static final int SPREAD_STEP = 17;
 
     private static final int KIB = 1024;
-    private static final int CONNECTION_KIB = 8;
-    private static final int CHANNEL_KIB = 3;
+    // Rounded up from the table in BENCHMARKS.md.
+    private static final int CONNECTION_KIB = 6;
+    private static final int CHANNEL_KIB = 5;
     private static final int CONSUMER_KIB = 2;
 
     private final ServerLimits limits;
