@@ -1,8 +1,8 @@
 package io.leveret.node.broker.exchange;
 
-import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.QueueKind;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -3,11 +3,11 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
