@@ -8,7 +8,9 @@ import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -19,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Any text is read or refused with a reason. The tests mutate valid texts with a fixed seed; a coverage-guided fuzzer
- * can call the public methods, as docs/internals/testing.md describes.
+ * can call the public method, as docs/internals/testing.md describes.
  */
 public class TextParsersFuzzTest {
     private static final JsonMapper JACKSON = new JsonMapper();
@@ -45,7 +47,16 @@ public class TextParsersFuzzTest {
                 {reconnect_delay, 2.5}]}]}]}].
             """;
 
-    public static void json(byte[] text) {
+    /** For Jazzer. The first byte chooses the parser. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        if (input.length > 0) {
+            List<Consumer<byte[]>> parsers =
+                    List.of(TextParsersFuzzTest::json, TextParsersFuzzTest::terms, TextParsersFuzzTest::conf);
+            parsers.get(Math.floorMod(input[0], parsers.size())).accept(Arrays.copyOfRange(input, 1, input.length));
+        }
+    }
+
+    private static void json(byte[] text) {
         Object value;
         try {
             value = LenientJson.read(text);
@@ -65,13 +76,13 @@ public class TextParsersFuzzTest {
         }
     }
 
-    public static void conf(byte[] text) {
+    private static void conf(byte[] text) {
         SettingMap settings = new SettingMap();
         ConfFormat.read("f", new String(text, UTF_8), settings, new ArrayList<>(), new ArrayList<>());
         translate(settings);
     }
 
-    public static void terms(byte[] text) {
+    private static void terms(byte[] text) {
         SettingMap settings = new SettingMap();
         try {
             ClassicFormat.read("f", ErlangTermReader.read(new String(text, UTF_8)), settings, new ArrayList<>());

@@ -20,6 +20,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Any bytes are read or refused with a protocol error, and what was read can be written and read again. The tests mutate
- * valid bytes with a fixed seed; a coverage-guided fuzzer can call the public methods, as docs/internals/testing.md
+ * valid bytes with a fixed seed; a coverage-guided fuzzer can call the public method, as docs/internals/testing.md
  * describes.
  */
 public class WireFuzzTest {
@@ -44,7 +45,15 @@ public class WireFuzzTest {
             "table", Map.of("bytes", new byte[] {-1}),
             "text", "größe")));
 
-    public static void table(byte[] bytes) {
+    /** For Jazzer. The first byte chooses the parser. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        if (input.length > 0) {
+            List<Consumer<byte[]>> parsers = List.of(WireFuzzTest::frames, WireFuzzTest::table);
+            parsers.get(Math.floorMod(input[0], parsers.size())).accept(Arrays.copyOfRange(input, 1, input.length));
+        }
+    }
+
+    private static void table(byte[] bytes) {
         byte[] header = ByteBufUtil.getBytes(
                 Unpooled.buffer().writeShort(0x2000).writeInt(bytes.length).writeBytes(bytes));
         Map<String, Object> table;
@@ -87,7 +96,7 @@ public class WireFuzzTest {
         assertThat(MessageProperties.of(changed).headers()).containsEntry("new", 1);
     }
 
-    public static void frames(byte[] bytes) {
+    private static void frames(byte[] bytes) {
         decode(Unpooled.wrappedBuffer(bytes), method -> {
             ByteBuf written = frame(method);
             List<Method> again = new ArrayList<>();
