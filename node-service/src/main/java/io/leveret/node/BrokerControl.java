@@ -97,7 +97,6 @@ final class BrokerControl {
                 config.shown(),
                 () -> certificates(config),
                 base.version(),
-                config.limits().server().messageBytesMax(),
                 base.randomness(),
                 base.loops().next());
     }
@@ -137,7 +136,7 @@ final class BrokerControl {
                     .listeners()
                     .forEach(each -> listeners.add(new ListenerView(node, "amqp/ssl", address(each), each.getPort())));
         }
-        if (config.isWitness() || config.isSafeMode()) {
+        if (config.isWitness()) {
             listeners.clear();
         }
         listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
@@ -207,8 +206,7 @@ final class BrokerControl {
                             each.queue().value(),
                             each.isDown(),
                             each.isBroken(),
-                            each.reason(),
-                            false))
+                            each.reason()))
                     .toList();
         }
 

@@ -14,7 +14,6 @@ import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.control.Value;
-import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.ParameterView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -50,15 +49,13 @@ class ParameterApi {
     }
 
     @GetMapping("/parameters/{component}/{vhost}")
-    Object parameters(@PathVariable String component, @PathVariable String vhost, SignedInUser user) {
-        return shown(ControlPath.of("parameters", component, vhost), user);
+    Object parameters(@PathVariable String component, @PathVariable String vhost) {
+        return queries.list(ControlPath.of("parameters", component, vhost), ParameterView.class);
     }
 
     @GetMapping("/parameters/{component}/{vhost}/{name}")
-    Object parameter(
-            @PathVariable String component, @PathVariable String vhost, @PathVariable String name, SignedInUser user) {
-        return ApiProblem.found(
-                queries.find(path(component, vhost, name), ParameterView.class).filter(each -> isShown(each, user)));
+    Object parameter(@PathVariable String component, @PathVariable String vhost, @PathVariable String name) {
+        return ApiProblem.found(queries.find(path(component, vhost, name), ParameterView.class));
     }
 
     @PutMapping("/parameters/{component}/{vhost}/{name}")
@@ -105,17 +102,8 @@ class ParameterApi {
     }
 
     private Object visible(ControlPath path, HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(VhostFilter.in(shown(path, user), ParameterView::vhost, user::maySee));
-    }
-
-    private List<ParameterView> shown(ControlPath path, SignedInUser user) {
-        return queries.list(path, ParameterView.class).stream()
-                .filter(each -> isShown(each, user))
-                .toList();
-    }
-
-    private static boolean isShown(ParameterView parameter, SignedInUser user) {
-        return user.isAdministrator() || !ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
+        List<ParameterView> parameters = queries.list(path, ParameterView.class);
+        return ListQuery.of(request).apply(VhostFilter.in(parameters, ParameterView::vhost, user::maySee));
     }
 
     private static ControlPath path(String component, String vhost, String name) {

@@ -1,6 +1,5 @@
 package io.leveret.admin.web;
 
-import io.leveret.admin.security.BodyMemory;
 import io.leveret.admin.web.api.ApiAccess;
 import io.leveret.admin.web.api.JsonRequests;
 import io.leveret.admin.web.page.FragmentRendering;
@@ -45,8 +44,8 @@ class WebConfiguration {
     }
 
     @Bean
-    FilterRegistrationBean<JsonRequests> jsonRequests(BodyMemory memory) {
-        FilterRegistrationBean<JsonRequests> filter = new FilterRegistrationBean<>(new JsonRequests(memory));
+    FilterRegistrationBean<JsonRequests> jsonRequests() {
+        FilterRegistrationBean<JsonRequests> filter = new FilterRegistrationBean<>(new JsonRequests());
         filter.addUrlPatterns("/api/*");
         return filter;
     }

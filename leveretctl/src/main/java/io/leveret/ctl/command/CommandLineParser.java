@@ -37,8 +37,7 @@ public final class CommandLineParser {
             Option.flag("--dry-run", "Checks the command line, and does not run the command"),
             Option.ignored("--vhost", "<vhost>").or("-p"),
             Option.ignored("--printer", "<printer>"),
-            Option.value(
-                    "--erlang-cookie", "<cookie>", "The cookie of the cluster, in place of the configured secret"));
+            Option.ignored("--erlang-cookie", "<cookie>"));
 
     static {
         // All values are texts. Picocli would load converters for many types, and look for Groovy, at each start.

@@ -98,8 +98,7 @@ public final class Listing {
         if (hasHeader()) {
             call.print(String.join("\t", columns));
         }
-        rows.forEach(row -> call.print(
-                row.stream().map(Texts::plain).map(ControlCharacters::inCell).collect(Collectors.joining("\t"))));
+        rows.forEach(row -> call.print(row.stream().map(Texts::plain).collect(Collectors.joining("\t"))));
     }
 
     private void printCsv() {
@@ -109,15 +108,8 @@ public final class Listing {
         if (hasHeader()) {
             call.print(columns.stream().map(Listing::quoted).collect(Collectors.joining(",")));
         }
-        rows.forEach(row -> call.print(row.stream()
-                .map(value -> quoted(notAFormula(Texts.plain(value))))
-                .collect(Collectors.joining(","))));
-    }
-
-    /** A spreadsheet would evaluate such a text, even in quotes. */
-    private static String notAFormula(String text) {
-        boolean isFormula = !text.isEmpty() && "=+-@\t\n".indexOf(text.charAt(0)) >= 0 && !text.matches("-[0-9.]*");
-        return isFormula ? "'" + text : text;
+        rows.forEach(row ->
+                call.print(row.stream().map(value -> quoted(Texts.plain(value))).collect(Collectors.joining(","))));
     }
 
     private static String quoted(String text) {
@@ -148,10 +140,7 @@ public final class Listing {
             return;
         }
         List<List<String>> cells = rows.stream()
-                .map(row -> row.stream()
-                        .map(Listing::cell)
-                        .map(ControlCharacters::inCell)
-                        .toList())
+                .map(row -> row.stream().map(Listing::cell).toList())
                 .toList();
         int[] widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++) {
@@ -163,23 +152,23 @@ public final class Listing {
                             .max()
                             .orElse(0));
         }
-        call.out().println(rule(widths, "l", "w", "k"));
+        call.print(rule(widths, "l", "w", "k"));
         StringBuilder header = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
             header.append(bar()).append(" \u001b[1m").append(columns.get(i)).append("\u001b[0m");
             header.append(" ".repeat(widths[i] - columns.get(i).length() + 1));
         }
-        call.out().println(header + bar());
+        call.print(header + bar());
         for (List<String> row : cells) {
-            call.out().println(rule(widths, "t", "n", "u"));
+            call.print(rule(widths, "t", "n", "u"));
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
                 line.append(bar()).append(' ').append(row.get(i));
                 line.append(" ".repeat(widths[i] - row.get(i).length() + 1));
             }
-            call.out().println(line + bar());
+            call.print(line + bar());
         }
-        call.out().println(rule(widths, "m", "v", "j"));
+        call.print(rule(widths, "m", "v", "j"));
     }
 
     /** Formats a value. Lists have no brackets. */

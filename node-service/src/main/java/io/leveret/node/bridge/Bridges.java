@@ -16,7 +16,6 @@ import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.TaskOwner;
-import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
@@ -35,8 +34,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs each bridge of the cluster on exactly one node. A bridge with a {@link BridgePlan#companion} runs on the node that
@@ -45,7 +42,6 @@ import org.slf4j.LoggerFactory;
  * one executor; any thread may call the public methods.
  */
 public final class Bridges implements MetadataListener, MajorityListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Bridges.class);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Many changes come together. */
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -80,8 +76,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     /** Proposals without an answer. */
     private final Set<String> asked = new HashSet<>();
 
-    private final FailureLog failures = new FailureLog();
-    private final AtomicBoolean isQueued = new AtomicBoolean();
     private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile FollowedDefinitions followed = (api, vhost) -> "this node cannot import definitions";
     private boolean isServing;
@@ -142,19 +136,9 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 || image.tasks() != seenTasks;
         seenTasks = image.tasks();
         if (isOfInterest) {
-            arrangeNext();
+            executor.execute(this::arrange);
         } else if (planners.stream().anyMatch(each -> each.isConcerned(delta))) {
             arrangeSoon();
-        }
-    }
-
-    /** An arrangement visits all bridges, so the changes that arrive before it begins share one. */
-    private void arrangeNext() {
-        if (isQueued.compareAndSet(false, true)) {
-            executor.execute(() -> {
-                isQueued.set(false);
-                arrange();
-            });
         }
     }
 
@@ -172,9 +156,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     /** Starts and stops bridges as the metadata say. */
     private void arrange() {
         ClusterImage image = node.store().cluster();
-        Plans plans = Plans.of(image, planners);
-        failures.note(plans);
-        Map<String, BridgePlan> wanted = plans.byTask();
+        Map<String, BridgePlan> wanted = new TreeMap<>();
+        planners.forEach(each -> wanted.putAll(each.plans(image)));
         for (Map.Entry<String, Bridge> each : running.entrySet()) {
             BridgePlan plan = each.getValue().plan();
             BridgePlan next = wanted.get(each.getKey());
@@ -183,8 +166,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             } else {
                 boolean isForGood = isServing
                         && (next == null
-                                ? !plans.isUnknown(each.getKey())
-                                : !next.from().place().equals(plan.from().place()));
+                                || !next.from().place().equals(plan.from().place()));
                 stop(each.getKey(), each.getValue(), isForGood);
             }
         }
@@ -309,28 +291,17 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                     .whenComplete((outcome, failure) -> executor.schedule(
                             () -> {
                                 asked.remove(task);
-                                arrangeNext();
+                                arrange();
                             },
                             failure == null && !outcome.isRefused() ? 0 : AGAIN_NANOS));
         }
     }
 
     private void start(String task, BridgePlan plan) {
-        SerialExecutor own = new ContainedExecutor(executor, cause -> broken(task, cause));
-        Bridge bridge = new Bridge(
-                plan, new Ends(broker.on(own)), node.clock(), own, () -> planners.forEach(each -> each.done(plan)));
+        Bridge bridge =
+                new Bridge(plan, new Ends(), node.clock(), executor, () -> planners.forEach(each -> each.done(plan)));
         running.put(task, bridge);
         bridge.start();
-    }
-
-    /** A task of one bridge has failed on the event loop. */
-    private void broken(String task, Throwable cause) {
-        Bridge bridge = running.get(task);
-        if (bridge == null) {
-            LOG.error("a bridge failed while it ended", cause);
-        } else {
-            bridge.failed(cause);
-        }
     }
 
     private void stop(String task, Bridge bridge, boolean isForGood) {
@@ -340,7 +311,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                     () -> executor.execute(() -> {
                         stopping.remove(task);
                         running.remove(task);
-                        arrangeNext();
+                        arrange();
                     }));
         }
     }
@@ -353,12 +324,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     }
 
     private final class Ends implements Bridge.Ends {
-        private final LocalBroker broker;
-
-        Ends(LocalBroker broker) {
-            this.broker = broker;
-        }
-
         @Override
         public Source source(BridgePlan plan, BrokerAddress address) {
             return address.isLocal()
@@ -395,11 +360,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             ApiAddress api = plan.definitions();
             String vhost = plan.from().addresses().get(0).vhostName();
             return api == null ? null : followed.follow(api, new VhostName(vhost));
-        }
-
-        @Override
-        public @Nullable String refusal(BridgePlan plan) {
-            return new BridgeRights(node.permissions()).refusal(plan);
         }
 
         @Override

@@ -32,10 +32,12 @@ public final class BlockingThread implements Executor, AutoCloseable {
         thread.execute(() -> run(task));
     }
 
+    @SuppressWarnings("IllegalCatch") // an executor edge: here the fault of one owner ends
     private void run(Runnable task) {
-        Throwable fault = Containment.faultOf(task);
-        if (fault != null) {
-            broken.accept(fault);
+        try {
+            task.run();
+        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
+            broken.accept(e);
         }
     }
 

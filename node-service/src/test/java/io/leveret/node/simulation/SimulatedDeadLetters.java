@@ -212,11 +212,6 @@ final class SimulatedDeadLetters {
         }
 
         @Override
-        public boolean isDeleted() {
-            return false;
-        }
-
-        @Override
         public QueueName name() {
             return TARGET;
         }

@@ -36,7 +36,6 @@ record ConnectionContext(
         PublishWindow window,
         int messageBytesMax,
         BodyBudget budget,
-        Admission admission,
         boolean isCancelNotified,
         boolean isQosPerChannel,
         Events events,

@@ -253,8 +253,7 @@ final class Handshake {
                 host.await(vhost.upToDate(), nothing -> enter(name, vhost, true), thrown -> enter(name, vhost, true));
             }
         } else {
-            Admission.Permit taken =
-                    registry.admission().connection(who.user(), vhost.name(), clientProperties, host.executor());
+            Admission.Permit taken = registry.admission().connection(who.user(), vhost.name(), host.executor());
             permit = taken;
             host.await(
                     taken.decision(),

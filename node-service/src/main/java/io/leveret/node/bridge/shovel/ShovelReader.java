@@ -2,7 +2,6 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.model.definition.QueueKind;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BrokerAddress;
@@ -83,7 +82,7 @@ public final class ShovelReader {
     }
 
     /** @return null when the value is not valid: it came from metadata of another version */
-    public static @Nullable ShovelDefinition read(ParameterDefinition parameter) {
+    static @Nullable ShovelDefinition read(ParameterDefinition parameter) {
         ShovelReader reader = new ShovelReader(parameter);
         ShovelDefinition shovel = reader.read();
         return reader.faults.isEmpty() ? shovel : null;
@@ -135,8 +134,8 @@ public final class ShovelReader {
 
     private @Nullable ApiAddress definitions() {
         String given = text(DEFINITIONS);
-        if (given != null && !QueueKind.STANDBY_NAME.equals(values.get("src-queue"))) {
-            faults.add(DEFINITIONS + " needs the src-queue " + QueueKind.STANDBY_NAME);
+        if (given != null && !SourcePlace.COPIES.equals(values.get("src-queue"))) {
+            faults.add(DEFINITIONS + " needs the src-queue " + SourcePlace.COPIES);
         }
         try {
             return given == null ? null : new ApiAddress(given);

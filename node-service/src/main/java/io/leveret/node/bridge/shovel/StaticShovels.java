@@ -3,7 +3,6 @@ package io.leveret.node.bridge.shovel;
 import io.leveret.model.VhostName;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.Planner;
-import io.leveret.node.bridge.Plans;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.List;
@@ -30,8 +29,8 @@ public final class StaticShovels implements Planner {
     }
 
     @Override
-    public void plan(ClusterImage image, Plans into) {
-        plans.forEach(into::add);
+    public Map<String, BridgePlan> plans(ClusterImage image) {
+        return plans;
     }
 
     @Override

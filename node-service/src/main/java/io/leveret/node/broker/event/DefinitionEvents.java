@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,13 +19,17 @@ public final class DefinitionEvents {
 
     private final BrokerEvents events;
     private final Executor executor;
-
+    private final Predicate<String> hidden;
     private final AtomicLong dropped = new AtomicLong();
 
-    /** @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue */
-    public DefinitionEvents(BrokerEvents events, Executor executor) {
+    /**
+     * @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue
+     * @param hidden names of global parameters that have no events
+     */
+    public DefinitionEvents(BrokerEvents events, Executor executor, Predicate<String> hidden) {
         this.events = events;
         this.executor = executor;
+        this.hidden = hidden;
     }
 
     /** This node has proposed the change, and it has taken effect. */
@@ -42,15 +47,19 @@ public final class DefinitionEvents {
     }
 
     private void publish(AuthoredChange change) {
-        of(change).forEach(each -> events.publish(each.kind(), each.fields()));
+        of(change, hidden).forEach(each -> events.publish(each.kind(), each.fields()));
         long lost = dropped.getAndSet(0);
         if (lost > 0) {
             LOG.warn("the events of {} changed definitions were dropped", lost);
         }
     }
 
-    /** The events of a change. */
-    static List<BrokerEvent> of(AuthoredChange change) {
+    /**
+     * The events of a change.
+     *
+     * @param hidden names of global parameters that have no events
+     */
+    static List<BrokerEvent> of(AuthoredChange change, Predicate<String> hidden) {
         EventList list = new EventList(change.author());
         SettingEvents settings = new SettingEvents(list, change.before(), change.after());
         AccessEvents access = new AccessEvents(list, change.before(), change.after());
@@ -60,7 +69,7 @@ public final class DefinitionEvents {
         settings.ofPolicies(change.delta().policies());
         if (change.delta().hasParameters()) {
             access.ofLimits();
-            settings.ofParameters();
+            settings.ofParameters(hidden);
         }
         change.delta().vhostsDeleted().forEach(each -> list.add("vhost.deleted", Map.of("name", each.value())));
         return list.all();

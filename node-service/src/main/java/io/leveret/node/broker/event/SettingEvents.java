@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The events of vhosts, policies and parameters. */
@@ -39,8 +40,8 @@ final class SettingEvents {
         if (delta.equals(DefinitionsDelta.NONE) || delta.hasParameters()) {
             for (VhostDefinition each : after.vhosts().values()) {
                 VhostDefinition was = before.vhost(each.name());
-                boolean isSame =
-                        each.equals(was) && before.vhostSettings(each.name()).equals(after.vhostSettings(each.name()));
+                boolean isSame = each.equals(was)
+                        && VhostSettings.of(before, each.name()).equals(VhostSettings.of(after, each.name()));
                 if (was != null && !isSame) {
                     events.add("vhost.updated", fields(each.name()));
                 }
@@ -50,7 +51,7 @@ final class SettingEvents {
 
     private Map<String, Object> fields(VhostName name) {
         VhostDefinition vhost = after.vhost(name);
-        VhostSettings settings = after.vhostSettings(name);
+        VhostSettings settings = VhostSettings.of(after, name);
         String queueType = settings.defaultQueueType();
         return Map.of(
                 "name", name.value(),
@@ -101,14 +102,14 @@ final class SettingEvents {
                 "definition", policy.definition());
     }
 
-    /** Parameters of vhosts and of the cluster.  */
-    void ofParameters() {
+    /** Parameters of vhosts and of the cluster. @param hidden names of global parameters that have no events */
+    void ofParameters(Predicate<String> hidden) {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
             EventList.compare(
-                    before.parameters(vhost),
-                    after.parameters(vhost),
+                    shown(before, vhost),
+                    shown(after, vhost),
                     each -> List.of(each.component(), each.name()),
                     (earlier, each) -> set(each),
                     this::cleared);
@@ -117,8 +118,22 @@ final class SettingEvents {
                 before.globalParameters().entrySet(),
                 after.globalParameters().entrySet(),
                 Map.Entry::getKey,
-                (earlier, each) -> events.add("parameter.set", parameter(null, GLOBAL, each.getKey(), each.getValue())),
-                each -> events.add("parameter.cleared", parameter(null, GLOBAL, each.getKey(), null)));
+                (earlier, each) -> {
+                    if (!hidden.test(each.getKey())) {
+                        events.add("parameter.set", parameter(null, GLOBAL, each.getKey(), each.getValue()));
+                    }
+                },
+                each -> {
+                    if (!hidden.test(each.getKey())) {
+                        events.add("parameter.cleared", parameter(null, GLOBAL, each.getKey(), null));
+                    }
+                });
+    }
+
+    private static List<ParameterDefinition> shown(DefinitionsImage image, VhostName vhost) {
+        return image.parameters(vhost).stream()
+                .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
+                .toList();
     }
 
     private void set(ParameterDefinition each) {

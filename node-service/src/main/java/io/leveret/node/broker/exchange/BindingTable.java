@@ -1,7 +1,6 @@
 package io.leveret.node.broker.exchange;
 
-/** Matches messages with the bindings of one exchange, as its type says. Immutable. */
-@FunctionalInterface
+/** The bindings of one exchange in the form that its type needs. Immutable after it was built. */
 interface BindingTable {
     /** Adds the destinations of a message. */
     void match(RoutingKeys keys, Matches matches);

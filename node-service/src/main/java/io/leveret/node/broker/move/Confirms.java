@@ -4,10 +4,11 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
-import io.leveret.node.broker.queue.UsedQueues;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
@@ -16,7 +17,7 @@ final class Confirms implements Publisher {
     private final SerialExecutor executor;
     private final long serial;
     private final Map<Long, CompletableFuture<Boolean>> unanswered = new HashMap<>();
-    private final UsedQueues used = new UsedQueues();
+    private final Set<QueueHandle> used = new HashSet<>();
     private long lastNumber;
 
     Confirms(SerialExecutor executor, long serial) {
@@ -45,7 +46,8 @@ final class Confirms implements Publisher {
     }
 
     void close() {
-        used.close(this);
+        used.forEach(each -> each.publisherClosed(this));
+        used.clear();
     }
 
     @Override

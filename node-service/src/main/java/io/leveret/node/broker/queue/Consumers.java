@@ -66,9 +66,7 @@ final class Consumers {
             return false;
         }
         scheduler.remove(subscription);
-        if (isSingleActive && subscription.isChosen) {
-            choose();
-        }
+        choose();
         return consumers.isEmpty();
     }
 

@@ -46,11 +46,6 @@ final class ClusterQueue implements QueueHandle {
         return route.name();
     }
 
-    @Override
-    public boolean isDeleted() {
-        return route.isDeleted();
-    }
-
     QueueRoute route() {
         return route;
     }

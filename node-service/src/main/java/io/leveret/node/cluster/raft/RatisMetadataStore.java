@@ -11,7 +11,6 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.ContainedListener;
 import io.leveret.node.cluster.metadata.LogPoint;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
@@ -394,17 +393,17 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public void addListener(MetadataListener listener) {
-        listeners.add(new ContainedListener(listener));
+        listeners.add(listener);
     }
 
     @Override
     public void addListener(DefinitionsListener listener) {
-        listeners.add(new ContainedListener((delta, next) -> {
+        listeners.add((delta, next) -> {
             DefinitionsDelta definitions = delta.definitions();
             if (!definitions.equals(DefinitionsDelta.NONE)) {
                 listener.changed(definitions, next.definitions());
             }
-        }));
+        });
     }
 
     @Override
@@ -441,11 +440,6 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     @Override
     public boolean isAnsweredBy(NodeName node) {
         return raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), settings.electionMax());
-    }
-
-    /** Whether this node is the Raft leader, and the other one has not answered it for so long. */
-    public boolean isSilent(NodeName node, Duration time) {
-        return raft.isLeader() && !raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), time);
     }
 
     @Override

@@ -90,10 +90,7 @@ public final class OverviewResource {
                                 .mapToInt(vhost ->
                                         image.definitions().exchanges(vhost).size())
                                 .sum(),
-                        image.definitions().vhosts().keySet().stream()
-                                .mapToInt(vhost ->
-                                        image.definitions().queues(vhost).size())
-                                .sum(),
+                        image.placements().size(),
                         totals.consumers()),
                 0,
                 scope.store().localNode().value(),

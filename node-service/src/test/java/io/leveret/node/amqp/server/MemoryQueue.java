@@ -91,11 +91,6 @@ final class MemoryQueue implements QueueHandle {
     }
 
     @Override
-    public boolean isDeleted() {
-        return false;
-    }
-
-    @Override
     public QueueName name() {
         return name;
     }

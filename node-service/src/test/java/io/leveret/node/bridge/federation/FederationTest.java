@@ -14,7 +14,6 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.BrokerAddress;
-import io.leveret.node.bridge.Plans;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.QueueOwner;
@@ -59,15 +58,9 @@ class FederationTest {
                 isExclusive ? new QueueOwner(new NodeName("rabbit1@localhost"), 1, 1) : null));
     }
 
-    private Plans plans() {
-        Plans plans = new Plans();
-        federation.plan(image, plans);
-        return plans;
-    }
-
     /** Each as {@code name < upstream}. */
     private List<String> links() {
-        return plans().byTask().values().stream()
+        return federation.plans(image).values().stream()
                 .map(FederationLink.class::cast)
                 .map(each -> each.name() + " < " + each.upstream().name())
                 .toList();
@@ -104,7 +97,7 @@ class FederationTest {
                 "both",
                 List.of(Map.of("upstream", "north"), Map.of("upstream", "north", "exchange", "other")));
         policy("^x$", Map.of("federation-upstream-set", "both"));
-        assertThat(plans().byTask().values())
+        assertThat(federation.plans(image).values())
                 .extracting(each -> ((FederationLink.OfExchange) each).remoteName())
                 .containsExactlyInAnyOrder("x", "other");
     }
@@ -135,9 +128,9 @@ class FederationTest {
     @Test
     void onlyTheLinksOfAChangedUpstreamGetAnotherPlan() {
         policy("^x$", Map.of("federation-upstream-set", "all"));
-        Map<String, BridgePlan> before = plans().byTask();
+        Map<String, BridgePlan> before = federation.plans(image);
         upstream("north", "elsewhere");
-        Map<String, BridgePlan> after = plans().byTask();
+        Map<String, BridgePlan> after = federation.plans(image);
         assertThat(after.keySet()).isEqualTo(before.keySet());
         assertThat(after.entrySet())
                 .filteredOn(each -> !Objects.equals(each.getValue(), before.get(each.getKey())))
@@ -146,27 +139,5 @@ class FederationTest {
                 .asString()
                 .contains("amqp://elsewhere");
         assertThat(after.values()).allMatch(each -> each.to().addresses().equals(List.of(BrokerAddress.local(VHOST))));
-    }
-
-    @Test
-    void aStoredDefinitionThatIsNotValidFailsOnlyItsOwnLinks() {
-        parameter(UpstreamReader.UPSTREAM, "south", Map.of("uri", "amqp://s/%zz"));
-        policy("^x$", Map.of("federation-upstream-set", "all"));
-        assertThat(links()).containsExactlyInAnyOrder("x < north", "x < east");
-        assertThat(plans().failures())
-                .map(FederationReport::view)
-                .singleElement()
-                .satisfies(link -> {
-                    assertThat(List.of(link.exchange(), link.upstream(), link.status()))
-                            .containsExactly("x", "south", "error");
-                    assertThat(link.error()).contains("the upstream is not valid: uri has a %");
-                });
-
-        parameter(UpstreamReader.SET, "odd", List.of("north"));
-        policy("^q$", Map.of("federation-upstream-set", "odd"));
-        assertThat(plans().failures()).singleElement().asString().contains("upstream set 'odd'");
-
-        policy("^q$", Map.of("federation-upstream-pattern", "("));
-        assertThat(plans().failures()).singleElement().asString().contains("federation-upstream-pattern of policy 'p'");
     }
 }

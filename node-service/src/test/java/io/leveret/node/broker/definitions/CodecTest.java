@@ -111,7 +111,6 @@ class CodecTest {
                 kinds.add(change.getClass());
             }
         }
-        kinds.add(DefinitionChange.Internal.class); // see InternalStateTest
         assertThat(kinds).containsExactlyInAnyOrder(DefinitionChange.class.getPermittedSubclasses());
     }
 
