@@ -11,12 +11,15 @@ server:
         same-site: lax
         name: leveret
   tomcat:
-    # Large enough for the definitions file of a large cluster.
+    # For a message that is published from a page. LargeForms decides who may send so much, and when.
     max-http-form-post-size: 20MB
+    # A refused body is read and dropped, because many clients see no answer until they have sent all of it.
+    max-swallow-size: 64MB
 leveret:
   nodes: ${LEVERET_NODES:127.0.0.1:15681}
   secret: ${LEVERET_SECRET:}
   secret-file: ${LEVERET_SECRET_FILE:}
+  require-tls: ${LEVERET_REQUIRE_TLS:false}
 spring:
   application:
     name: leveret-admin

@@ -8,11 +8,13 @@ import io.leveret.ctl.client.NodeUnreachable;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.CommandLineParser;
+import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.ctl.command.Help;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.Verbs;
+import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -91,7 +93,7 @@ public final class LeveretCtl {
             err.println("\n" + BOLD + "Usage" + PLAIN + "\n\n" + verb.usageLine(program));
             return e.status();
         } catch (CtlFailure e) {
-            err.println(e.getMessage());
+            err.println(ControlCharacters.inOutput(String.valueOf(e.getMessage())));
             return e.status();
         } catch (NodeUnreachable e) {
             err.println(e.getMessage());
@@ -128,9 +130,20 @@ public final class LeveretCtl {
                     "Error: operation " + verb + " on node " + address.node() + " timed out. Timeout value used: 0");
         }
         // A negative timeout means no limit.
-        ControlClient client =
-                new ControlClient(address, new ClusterSecret(environment)::read, Math.max(timeout, 0) * 1000);
+        ControlClient client = new ControlClient(
+                address,
+                new ClusterSecret(environment, parts.options())::read,
+                isTlsRequired(),
+                Math.max(timeout, 0) * 1000);
         return new Call(program, parts.words(), parts.options(), client, out, environment);
+    }
+
+    private boolean isTlsRequired() {
+        String value = environment.getOrDefault(PlainNodeException.SETTING, "").strip();
+        if (!value.matches("|true|false")) {
+            throw new CtlFailure(CtlFailure.USAGE, "Error: " + PlainNodeException.SETTING + " must be true or false.");
+        }
+        return Boolean.parseBoolean(value);
     }
 
     private int unknown(String name) {

@@ -17,7 +17,7 @@ class LeveretCtlTest extends CtlTest {
     @Test
     void errorsInTheCommandLineShowTheUsage() {
         String usage = "\n" + BOLD_USAGE + "\n\nrabbitmqctl [--node <node>] [--longnames] [--quiet] set_policy"
-                + " [--vhost <vhost>] [--priority <priority>] [--apply-to <apply-to>] <name> <pattern> <definition>\n";
+                + " [--vhost <vhost>] [--priority <priority>] [--apply-to <apply-to>] [--dry-run] <name> <pattern> <definition>\n";
         assertThat(run("-n", "rabbit1@localhost", "set_policy", "bad", "^x"))
                 .isEqualTo(new Run(
                         64,

@@ -19,7 +19,6 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.definitions.StartDefinitions;
-import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.coordination.MetadataBarrier;
@@ -182,7 +181,9 @@ final class Broker implements MemberCommands.OpenBroker {
                     opened,
                     faults);
             hangingDisk = new HangingDisk(store, parts.alarms);
-            store.reportOwnChanges(new DefinitionEvents(parts.events, changes, ParameterResource::isHidden)::changed);
+            if (!config.isSafeMode()) { // events are routed, by bindings and policies
+                store.reportOwnChanges(new DefinitionEvents(parts.events, changes)::changed);
+            }
             control = BrokerControl.connect(parts);
             isComplete = true;
         } finally {
@@ -248,11 +249,14 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Joins the cluster and starts to serve. Blocks until AMQP listens. */
     void start() throws IOException, InterruptedException, ExecutionException {
+        if (config.isSafeMode()) {
+            startInSafeMode();
+            return;
+        }
         // The first user and the definitions come from the other nodes, so a witness needs no such settings.
         Path file = config.isWitness() ? null : config.firstStart().definitions();
         StartDefinitions definitions = file == null ? null : StartDefinitions.read(file);
-        forceBoots.leftBehind().thenAccept(restartReason::complete);
-        open(forceBoots).start(faults);
+        watchForceBoots();
         FeatureKeeper features = keepFeatures();
         SeenProcesses seen = meetCluster();
         if (!config.isWitness() && !store.cluster().isFormed()) {
@@ -288,6 +292,25 @@ final class Broker implements MemberCommands.OpenBroker {
         parts.bridges.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
+    }
+
+    /**
+     * Takes part in Raft and answers the control API, and no more. The node does not propose that it is up, so it opens
+     * no replica, and its journal stays as it is for the next start.
+     */
+    private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
+        watchForceBoots();
+        keepFeatures();
+        meetCluster();
+        LOG.warn(
+                "{} is in safe mode: it runs no queues, policies, shovels or links, and accepts no clients."
+                        + " Remove the faulty definition, then restart it without LEVERET_SAFE_MODE",
+                config.nodeName());
+    }
+
+    private void watchForceBoots() {
+        forceBoots.leftBehind().thenAccept(restartReason::complete);
+        open(forceBoots).start(faults);
     }
 
     private FeatureKeeper keepFeatures() {
@@ -327,7 +350,11 @@ final class Broker implements MemberCommands.OpenBroker {
     /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */
     Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
-        return new ClusterLeave(store, replicas, new DiscoveryClient(config.secret(), clock, randomness), abandoned)
+        return new ClusterLeave(
+                        store,
+                        replicas,
+                        new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired()),
+                        abandoned)
                 .run(() -> startReplicas(meetCluster()), within);
     }
 
@@ -385,7 +412,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Stops as planned: it closes client connections, hands over leaders, and records that this node left. */
     void stop() throws InterruptedException {
-        if (abandoned.isDone()) {
+        if (abandoned.isDone() || config.isSafeMode()) {
             opened.close();
             return;
         }

@@ -97,6 +97,7 @@ final class BrokerControl {
                 config.shown(),
                 () -> certificates(config),
                 base.version(),
+                config.limits().server().messageBytesMax(),
                 base.randomness(),
                 base.loops().next());
     }
@@ -136,7 +137,7 @@ final class BrokerControl {
                     .listeners()
                     .forEach(each -> listeners.add(new ListenerView(node, "amqp/ssl", address(each), each.getPort())));
         }
-        if (config.isWitness()) {
+        if (config.isWitness() || config.isSafeMode()) {
             listeners.clear();
         }
         listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
@@ -206,7 +207,8 @@ final class BrokerControl {
                             each.queue().value(),
                             each.isDown(),
                             each.isBroken(),
-                            each.reason()))
+                            each.reason(),
+                            false))
                     .toList();
         }
 

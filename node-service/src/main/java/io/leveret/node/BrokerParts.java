@@ -112,6 +112,7 @@ final class BrokerParts {
                 clock,
                 faults));
         usage.listenTo(transport, loops.next(), amqp.connections());
+        amqp.connections().forgetDeletedExchanges(store);
         store.addListener(new Evictions(amqp.connections(), store));
         disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
         memory = opened.add(new MemoryWatch());

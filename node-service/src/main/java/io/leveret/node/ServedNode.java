@@ -5,11 +5,14 @@ import io.leveret.node.config.PartSettings;
 import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
+import io.leveret.node.control.http.ControlTls;
+import io.leveret.node.control.http.TlsFront;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.prometheus.MetricsServer;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.FatalFaultHandler;
+import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsMaterial;
@@ -17,8 +20,10 @@ import io.leveret.node.tls.WatchedBundles;
 import io.leveret.node.upgrade.DataUpgrade;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link NodeProcess} with its certificates and its HTTP servers. */
 public final class ServedNode implements AutoCloseable {
@@ -39,12 +44,28 @@ public final class ServedNode implements AutoCloseable {
         TlsSettings tls = config.tls();
         TlsMaterial material =
                 tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
-        process = new NodeProcess(config, new FatalFaultHandler(), VERSION, material, serves -> isReady = serves);
+        FaultHandler faults = new FatalFaultHandler();
+        process = new NodeProcess(config, faults, VERSION, material, serves -> isReady = serves);
         opened.add(new MetricsServer(config.metrics(), process::metrics, process::messagesSetAside));
-        opened.add(new ControlServer(
-                new InetSocketAddress(config.clusterInterface(), config.self().controlPort()),
-                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness()),
+        serveControl(config, tls != null && tls.isForCluster() ? material : null, faults);
+    }
+
+    private void serveControl(NodeConfig config, @Nullable TlsMaterial tls, FaultHandler faults) {
+        InetSocketAddress address =
+                new InetSocketAddress(config.clusterInterface(), config.self().controlPort());
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        ControlServer server = opened.add(new ControlServer(
+                tls == null ? address : new InetSocketAddress(loopback, 0),
+                ControlApi.servlet(
+                        process,
+                        config.secret(),
+                        new SystemClock(),
+                        new SecureRandomness(),
+                        new ControlTls(tls, config.isTlsRequired())),
                 () -> isReady && !refusesClients()));
+        if (tls != null) {
+            opened.add(new TlsFront(address, new InetSocketAddress(loopback, server.port()), tls, faults));
+        }
     }
 
     /** Before the ports open: asked meanwhile, this node would seem to belong to another cluster than its converted peers. */

@@ -37,7 +37,7 @@ class ArchitectureTest {
 
     /** Libraries that only the named packages may use. */
     private static final Map<String, Set<String>> CONFINED = Map.ofEntries(
-            entry("io.netty..", Set.of("runtime", "amqp.wire", "amqp.server", "cluster.peer")),
+            entry("io.netty..", Set.of("runtime", "amqp.wire", "amqp.server", "cluster.peer", "control.http")),
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.raft")),
             entry("io.prometheus..", Set.of("prometheus")),

@@ -14,6 +14,7 @@ import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
@@ -27,6 +28,7 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
+import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.control.scope.NodeControl;
@@ -132,7 +134,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         opened.add(diskDeadline).start(faults);
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),
-                        ControlApi.servlet(this, SECRET, clock, randomness),
+                        ControlApi.servlet(this, SECRET, clock, randomness, ControlTls.NONE),
                         () -> !isStopped))
                 .port();
     }
@@ -165,6 +167,11 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     /** Records this node as down, as the other nodes do when they have no contact with it. */
     public void giveUp() {
         store.propose(new ClusterCommand.NodeDown(store.localNode(), store.boot()));
+    }
+
+    /** Makes a change for which there is no route. */
+    public void define(DefinitionChange change) {
+        store.submit(change).toCompletableFuture().join();
     }
 
     /** Checks the status of a reply. */

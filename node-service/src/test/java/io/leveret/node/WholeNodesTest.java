@@ -13,6 +13,7 @@ import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
+import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import java.net.InetSocketAddress;
@@ -75,7 +76,8 @@ public abstract class WholeNodesTest {
         public void listen() throws Exception {
             server = new ControlServer(
                     new InetSocketAddress(address.host(), address.controlPort()),
-                    ControlApi.servlet(process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness()),
+                    ControlApi.servlet(
+                            process, ControlFixture.SECRET, new SystemClock(), new SecureRandomness(), ControlTls.NONE),
                     () -> true);
         }
 

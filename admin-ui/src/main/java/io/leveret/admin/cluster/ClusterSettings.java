@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param nodes control addresses, {@code host:port}
  * @param secret the secret itself; empty when it is in a file
  * @param secretFile the file with the secret; empty when {@code secret} has it
+ * @param requireTls whether a node that offers no TLS is refused
  * @param connectTimeout how long to wait for a connection before the next node is tried
  * @param queryTimeout how long to wait for the answer to a query
  * @param commandTimeout how long to wait for the answer to a change; longer than a node waits for the cluster's
@@ -24,6 +25,7 @@ public record ClusterSettings(
         @DefaultValue("127.0.0.1:15681") List<String> nodes,
         @DefaultValue("") String secret,
         @DefaultValue("") String secretFile,
+        @DefaultValue("false") boolean requireTls,
         @DefaultValue("2s") Duration connectTimeout,
         @DefaultValue("10s") Duration queryTimeout,
         @DefaultValue("30s") Duration commandTimeout) {

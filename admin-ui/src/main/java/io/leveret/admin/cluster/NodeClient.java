@@ -7,6 +7,7 @@ import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
 import io.leveret.model.control.HttpTransport;
+import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.control.SignedClient;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
@@ -59,7 +61,10 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         this.nodes = List.copyOf(settings.nodes());
         this.settings = settings;
         this.client = new SignedClient(
-                new ControlSignature(settings.sharedSecret()), clock::millis, new SecureRandom()::nextBytes);
+                new ControlSignature(settings.sharedSecret()),
+                clock::millis,
+                new SecureRandom()::nextBytes,
+                settings.requireTls());
         this.caller = caller;
         this.json = json;
         this.http = new HttpTransport(settings.connectTimeout());
@@ -150,14 +155,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private @Nullable ControlResponse tryNode(String node, Call call, List<String> problems) {
         try {
             ControlResponse answer = client.send(
-                    new ControlRequest(
-                            node,
-                            call.method(),
-                            call.path().target(),
-                            call.body(),
-                            caller.name(),
-                            call.headers(),
-                            timeout(call)),
+                    ControlRequest.of(node, call.method(), call.path().target(), call.body(), timeout(call))
+                            .by(caller.name())
+                            .withHeaders(call.headers()),
                     http);
             if (answer.status() == UNAVAILABLE && isUnavailable(answer)) {
                 problems.add(node + " says: " + error(answer).reason());
@@ -170,6 +170,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             return answer;
         } catch (ConnectException | HttpConnectTimeoutException unreachable) {
             problems.add(node + " cannot be reached");
+            return null;
+        } catch (PlainNodeException | SSLHandshakeException unsent) {
+            problems.add(node + " was not asked: " + unsent.getMessage());
             return null;
         } catch (InterruptedIOException stopping) {
             throw new BrokerUnavailableException("interrupted while waiting for " + node);

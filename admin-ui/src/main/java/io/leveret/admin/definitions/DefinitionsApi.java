@@ -8,6 +8,8 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
 import io.leveret.admin.web.api.ApiResponses;
+import io.leveret.admin.web.api.DryRun;
+import io.leveret.admin.web.api.HasDryRun;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.model.view.DefinitionsView;
@@ -57,6 +59,7 @@ class DefinitionsApi {
 
     @PostMapping({"/definitions", "/definitions/{vhost}"})
     @RequiresTag(Tag.ADMINISTRATOR)
+    @HasDryRun
     ResponseEntity<Object> load(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestBody(required = false) byte @Nullable [] body,
@@ -64,7 +67,7 @@ class DefinitionsApi {
         DefinitionsUpload upload = new DefinitionsUpload(
                 vhost == null ? "" : vhost,
                 JsonBody.packed(body, "failed_to_parse_json").fields());
-        if (isOn(request, "dry-run") || isOn(request, "dry_run")) {
+        if (DryRun.isAskedBy(request)) {
             return ResponseEntity.ok(upload.dryRun(queries));
         }
         return ApiResponses.of(

@@ -14,7 +14,7 @@ public record LinkRow(FederationLinkView link, ClusterState cluster) {
 
     public String there() {
         String what = link.queue() != null ? "queue " + link.upstreamQueue() : "exchange " + link.upstreamExchange();
-        return what + " at " + link.uri();
+        return link.uri().isEmpty() ? what : what + " at " + link.uri();
     }
 
     public Pill status() {

@@ -1,9 +1,9 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.UriPasswords;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -16,17 +16,11 @@ import tools.jackson.databind.node.ObjectNode;
 final class Secrets {
     private static final String HIDDEN = "(not stored)";
 
-    /** The password may itself have any character but a space, so it ends at the last @ of the word. */
-    private static final Pattern IN_URI = Pattern.compile("(://[^\\s:/@]*:)\\S*@");
-
-    private static final Pattern IN_QUERY = Pattern.compile("([?&]password=)[^&\\s]*");
-
     private Secrets() {}
 
     /** The text without passwords in URIs. */
     static String hiddenIn(String text) {
-        String shown = IN_URI.matcher(text).replaceAll("$1" + HIDDEN + "@");
-        return IN_QUERY.matcher(shown).replaceAll("$1" + HIDDEN);
+        return UriPasswords.hiddenIn(text, HIDDEN);
     }
 
     /** The same JSON object without passwords. */

@@ -33,6 +33,7 @@ final class LimitUsage {
                         limit,
                         key -> key.equals("max-queues")
                                 ? queueList.groups().stream()
+                                        .filter(group -> !group.isInternal())
                                         .collect(Collectors.groupingBy(
                                                 group -> group.example().vhost(),
                                                 Collectors.summingLong(QueueGroup::size)))

@@ -8,13 +8,11 @@ import io.leveret.admin.security.OpenToAll;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
-import jakarta.servlet.http.HttpSession;
-import org.springframework.security.authentication.InsufficientAuthenticationException;
-import org.springframework.security.web.WebAttributes;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.SessionAttribute;
+import org.springframework.web.bind.annotation.RequestParam;
 
 /** The login form. A wrong name and a wrong password get the same message, so that nobody can find out names. */
 @Controller
@@ -27,15 +25,9 @@ class LoginPage {
 
     @GetMapping("/login")
     @OpenToAll
-    String login(
-            @SessionAttribute(name = WebAttributes.AUTHENTICATION_EXCEPTION, required = false)
-                    @org.jspecify.annotations.Nullable
-                    Exception failure,
-            HttpSession session,
-            Model model) {
-        if (failure != null) {
-            model.addAttribute("failure", sentence(failure));
-            session.removeAttribute(WebAttributes.AUTHENTICATION_EXCEPTION);
+    String login(@RequestParam(required = false) @Nullable String error, Model model) {
+        if (error != null) {
+            model.addAttribute("failure", sentence(error));
         }
         try {
             model.addAttribute(
@@ -51,9 +43,10 @@ class LoginPage {
         return "login";
     }
 
-    private static String sentence(Exception failure) {
-        return failure instanceof InsufficientAuthenticationException
-                ? failure.getMessage() + " An administrator can set one under Admin > Users."
+    private static String sentence(String error) {
+        return error.equals("tags")
+                ? "This user has none of the tags management, policymaker, monitoring, administrator."
+                        + " An administrator can set one under Admin > Users."
                 : "The user name or the password is wrong.";
     }
 }

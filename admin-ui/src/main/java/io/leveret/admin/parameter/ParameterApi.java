@@ -14,6 +14,7 @@ import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.control.Value;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.ParameterView;
 import jakarta.servlet.http.HttpServletRequest;
@@ -49,13 +50,15 @@ class ParameterApi {
     }
 
     @GetMapping("/parameters/{component}/{vhost}")
-    Object parameters(@PathVariable String component, @PathVariable String vhost) {
-        return queries.list(ControlPath.of("parameters", component, vhost), ParameterView.class);
+    Object parameters(@PathVariable String component, @PathVariable String vhost, SignedInUser user) {
+        return shown(ControlPath.of("parameters", component, vhost), user);
     }
 
     @GetMapping("/parameters/{component}/{vhost}/{name}")
-    Object parameter(@PathVariable String component, @PathVariable String vhost, @PathVariable String name) {
-        return ApiProblem.found(queries.find(path(component, vhost, name), ParameterView.class));
+    Object parameter(
+            @PathVariable String component, @PathVariable String vhost, @PathVariable String name, SignedInUser user) {
+        return ApiProblem.found(
+                queries.find(path(component, vhost, name), ParameterView.class).filter(each -> isShown(each, user)));
     }
 
     @PutMapping("/parameters/{component}/{vhost}/{name}")
@@ -102,8 +105,17 @@ class ParameterApi {
     }
 
     private Object visible(ControlPath path, HttpServletRequest request, SignedInUser user) {
-        List<ParameterView> parameters = queries.list(path, ParameterView.class);
-        return ListQuery.of(request).apply(VhostFilter.in(parameters, ParameterView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.in(shown(path, user), ParameterView::vhost, user::maySee));
+    }
+
+    private List<ParameterView> shown(ControlPath path, SignedInUser user) {
+        return queries.list(path, ParameterView.class).stream()
+                .filter(each -> isShown(each, user))
+                .toList();
+    }
+
+    private static boolean isShown(ParameterView parameter, SignedInUser user) {
+        return user.isAdministrator() || !ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
     }
 
     private static ControlPath path(String component, String vhost, String name) {

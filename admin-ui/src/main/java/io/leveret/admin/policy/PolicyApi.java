@@ -10,12 +10,17 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
 import io.leveret.admin.web.api.ApiResponses;
+import io.leveret.admin.web.api.DryRun;
+import io.leveret.admin.web.api.HasDryRun;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.VhostFilter;
+import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.view.PolicyView;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -58,18 +63,20 @@ class PolicyApi {
 
     @PutMapping("/policies/{vhost}/{name}")
     @RequiresTag(Tag.POLICYMAKER)
+    @HasDryRun
     ResponseEntity<Object> save(
             @PathVariable String vhost,
             @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        return put(POLICIES, "policy", vhost, name, body);
+            @RequestBody(required = false) byte @Nullable [] body,
+            HttpServletRequest request) {
+        return put(POLICIES, "policy", vhost, name, body, request);
     }
 
     @DeleteMapping("/policies/{vhost}/{name}")
     @RequiresTag(Tag.POLICYMAKER)
-    ResponseEntity<Object> delete(@PathVariable String vhost, @PathVariable String name) {
-        return ApiResponses.of(
-                commands.apply(Mutation.delete("policy", vhost, name, ControlPath.of(POLICIES, vhost, name))));
+    @HasDryRun
+    ResponseEntity<Object> delete(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
+        return remove(POLICIES, "policy", vhost, name, request);
     }
 
     @GetMapping("/operator-policies")
@@ -90,18 +97,21 @@ class PolicyApi {
 
     @PutMapping("/operator-policies/{vhost}/{name}")
     @RequiresTag(Tag.ADMINISTRATOR)
+    @HasDryRun
     ResponseEntity<Object> saveOperatorPolicy(
             @PathVariable String vhost,
             @PathVariable String name,
-            @RequestBody(required = false) byte @Nullable [] body) {
-        return put(OPERATOR_POLICIES, "operator policy", vhost, name, body);
+            @RequestBody(required = false) byte @Nullable [] body,
+            HttpServletRequest request) {
+        return put(OPERATOR_POLICIES, "operator policy", vhost, name, body, request);
     }
 
     @DeleteMapping("/operator-policies/{vhost}/{name}")
     @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> deleteOperatorPolicy(@PathVariable String vhost, @PathVariable String name) {
-        return ApiResponses.of(commands.apply(
-                Mutation.delete("operator policy", vhost, name, ControlPath.of(OPERATOR_POLICIES, vhost, name))));
+    @HasDryRun
+    ResponseEntity<Object> deleteOperatorPolicy(
+            @PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
+        return remove(OPERATOR_POLICIES, "operator policy", vhost, name, request);
     }
 
     private Object all(String path, HttpServletRequest request, SignedInUser user) {
@@ -114,8 +124,23 @@ class PolicyApi {
                 request, ApiProblem.found(queries.find(ControlPath.of(path, vhost, name), PolicyView.class)));
     }
 
-    private ResponseEntity<Object> put(String path, String kind, String vhost, String name, byte @Nullable [] body) {
+    private ResponseEntity<Object> remove(
+            String path, String kind, String vhost, String name, HttpServletRequest request) {
+        ControlPath policy = ControlPath.of(path, vhost, name);
+        if (DryRun.isAskedBy(request)) {
+            return ResponseEntity.ok(queries.get(policy.plus("deletion"), PolicyPreview.class));
+        }
+        return ApiResponses.of(commands.apply(Mutation.delete(kind, vhost, name, policy)));
+    }
+
+    private ResponseEntity<Object> put(
+            String path, String kind, String vhost, String name, byte @Nullable [] body, HttpServletRequest request) {
         JsonBody policy = JsonBody.of(body).require("pattern", "definition");
+        if (DryRun.isAskedBy(request)) {
+            Map<String, Object> question = new LinkedHashMap<>(policy.fields());
+            question.putAll(Map.of("vhost", vhost, "name", name));
+            return ResponseEntity.ok(queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class));
+        }
         return ApiResponses.of(
                 commands.apply(Mutation.put(kind, vhost, name, ControlPath.of(path, vhost, name), policy.fields())));
     }

@@ -136,7 +136,7 @@ public record PolicyForm(
         if (name.isBlank()) {
             found.add(new Fault(NAME_FIELD, "Name: a policy needs a name."));
         }
-        PolicyValidation.checkPattern(pattern)
+        PolicyValidation.checkPolicyPattern(pattern)
                 .ifPresent(fault -> found.add(new Fault(PATTERN_FIELD, RefusalTexts.inWords(fault))));
         if (!priority.matches("-?[0-9]{1,9}")) {
             found.add(new Fault(PRIORITY_FIELD, "Priority: must be a whole number."));

@@ -155,18 +155,21 @@ class QueueApi {
 
     private Object list(ControlPath whole, Predicate<String> isShown, HttpServletRequest request) {
         ListQuery query = ListQuery.of(request);
-        List<QueueList.Key> keys = query.isPageByNames() ? keys(isShown) : List.of();
+        boolean isInternal = "true".equals(request.getParameter("internal"));
+        ControlPath path = isInternal ? whole.with("internal", "true") : whole;
+        List<QueueList.Key> keys = query.isPageByNames() && !isInternal ? keys(isShown) : List.of();
         if (!keys.isEmpty()) {
             return query.pageByNames(keys, page -> shown(queueList.freshRows(page), request));
         }
-        List<QueueView> queues = queries.list(listPath(request, whole), QueueView.class);
+        List<QueueView> queues = queries.list(listPath(request, path), QueueView.class);
         return query.apply(shown(VhostFilter.in(queues, QueueView::vhost, isShown), request));
     }
 
     /** The queues of these vhosts, in the order of the whole list; none when the node cannot tell the names alone. */
     private List<QueueList.Key> keys(Predicate<String> isShown) {
         return queueList.freshGroups().orElse(List.of()).stream()
-                .filter(group -> isShown.test(group.example().vhost()))
+                .filter(group ->
+                        !group.isInternal() && isShown.test(group.example().vhost()))
                 .flatMap(group -> group.names().stream()
                         .map(name -> new QueueList.Key(group.example().vhost(), name)))
                 .sorted(Comparator.comparing(QueueList.Key::vhost).thenComparing(QueueList.Key::name))

@@ -21,6 +21,7 @@ import io.leveret.admin.web.text.Paths;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -147,6 +149,7 @@ class QueuePages {
                         "",
                         "All "
                                 + Formats.number(groups.stream()
+                                        .filter(group -> passesQuick(group, Map.of()))
                                         .mapToLong(QueueSafety::count)
                                         .sum())),
                 "?",
@@ -165,6 +168,7 @@ class QueuePages {
         }
         addQuick(quick, now, groups, "busy", "Syncing", "mirror=syncing");
         addQuick(quick, now, groups, "bad", "Mirror down", "mirror=down");
+        addQuick(quick, now, groups, "", "Internal", "kind=internal");
         Map<String, Long> leaders = new TreeMap<>();
         groups.forEach(group -> leaders.merge(String.valueOf(group.queue().leader()), (long) group.count(), Long::sum));
         leaders.forEach((node, count) -> quick.add(new Quick(
@@ -187,6 +191,10 @@ class QueuePages {
     }
 
     private static boolean passesQuick(QueueSafety group, Map<String, String> parameters) {
+        // Internal queues hold messages too, so a question about replicas includes them.
+        if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
+            return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
+        }
         String safety = parameters.get("safety");
         if (safety != null && !group.verdict().name().equalsIgnoreCase(safety)) {
             return false;

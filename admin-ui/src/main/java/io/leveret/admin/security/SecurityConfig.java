@@ -6,10 +6,15 @@ import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSessionListener;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
+import org.springframework.http.MediaType;
 import org.springframework.security.authentication.AuthenticationProvider;
 import org.springframework.security.authentication.BadCredentialsException;
 import org.springframework.security.authentication.InsufficientAuthenticationException;
@@ -25,10 +30,15 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.authentication.WebAuthenticationDetails;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.csrf.CsrfAuthenticationStrategy;
+import org.springframework.security.web.csrf.CsrfFilter;
 import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler;
 import org.springframework.security.web.firewall.FirewalledRequest;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
+import org.springframework.security.web.savedrequest.CookieRequestCache;
+import org.springframework.security.web.savedrequest.RequestCache;
+import org.springframework.security.web.util.UrlUtils;
+import org.springframework.security.web.util.matcher.MediaTypeRequestMatcher;
 
 /**
  * Configures authentication. Requests to the HTTP API have a password each (see {@code ApiAccess}); the management UI has
@@ -39,6 +49,22 @@ class SecurityConfig {
     /** Forbids inline scripts and styles, content from other sites, and framing. */
     static final String CONTENT_POLICY =
             "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
+
+    /** A longer one would not fit into a cookie. */
+    private static final int REMEMBERED_URL_MAX = 2_000;
+
+    private static final int SESSIONS_MAX = 10_000;
+    private static final Duration BODY_PATIENCE = Duration.ofSeconds(10);
+
+    @Bean
+    BodyMemory bodyMemory() {
+        return new BodyMemory(Runtime.getRuntime().maxMemory(), BODY_PATIENCE);
+    }
+
+    @Bean
+    HttpSessionListener sessionLimit() {
+        return new SessionLimit(SESSIONS_MAX);
+    }
 
     @Bean
     @Order(1)
@@ -54,8 +80,13 @@ class SecurityConfig {
     @Bean
     @Order(2)
     SecurityFilterChain pages(
-            HttpSecurity http, AuthenticationProvider byCluster, ClusterSettings cluster, BrokerQueries queries)
+            HttpSecurity http,
+            AuthenticationProvider byCluster,
+            ClusterSettings cluster,
+            BrokerQueries queries,
+            BodyMemory memory)
             throws Exception {
+        LoginCookie loginCookie = new LoginCookie(cluster.sharedSecret(), queries);
         http.authorizeHttpRequests(paths -> paths.requestMatchers(
                                 "/login",
                                 "/doc/stats.html",
@@ -68,12 +99,33 @@ class SecurityConfig {
                         .anyRequest()
                         .authenticated())
                 .authenticationProvider(byCluster)
-                .formLogin(form -> form.loginPage("/login").defaultSuccessUrl("/", false))
-                .rememberMe(login -> login.rememberMeServices(new LoginCookie(cluster.sharedSecret(), queries)))
+                .addFilterBefore(new LargeForms(memory, loginCookie), CsrfFilter.class)
+                // There is no session before a login, so that strangers take no memory.
+                .requestCache(cache -> cache.requestCache(wantedPage()))
+                .formLogin(form ->
+                        form.loginPage("/login").defaultSuccessUrl("/", false).failureHandler(SecurityConfig::refuse))
+                .rememberMe(login -> login.rememberMeServices(loginCookie))
                 .csrf(SecurityConfig::keepTokenInCookie)
                 .logout(out -> out.logoutSuccessUrl("/login?out"))
                 .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
         return http.build();
+    }
+
+    /** Remembers the page that a browser has asked for, to show it after the login. */
+    private static RequestCache wantedPage() {
+        CookieRequestCache cache = new CookieRequestCache();
+        MediaTypeRequestMatcher isPage = new MediaTypeRequestMatcher(MediaType.TEXT_HTML);
+        isPage.setIgnoredMediaTypes(Set.of(MediaType.ALL));
+        cache.setRequestMatcher(request -> request.getMethod().equals("GET")
+                && isPage.matches(request)
+                && UrlUtils.buildFullRequestUrl(request).length() <= REMEMBERED_URL_MAX);
+        return cache;
+    }
+
+    private static void refuse(HttpServletRequest request, HttpServletResponse response, AuthenticationException why)
+            throws IOException {
+        boolean isUntagged = why instanceof InsufficientAuthenticationException;
+        response.sendRedirect(request.getContextPath() + (isUntagged ? "/login?error=tags" : "/login?error"));
     }
 
     /** One admin may show a form, and another one receive it. So the token of forms is not in the session. */
@@ -147,8 +199,7 @@ class SecurityConfig {
                     .orElseThrow(() -> new BadCredentialsException("The user name or the password is wrong."));
             SignedInUser user = SignedInUser.of(answer);
             if (!user.has(Tag.MANAGEMENT)) {
-                throw new InsufficientAuthenticationException(
-                        user.name() + " has none of the tags management, policymaker, monitoring, administrator.");
+                throw new InsufficientAuthenticationException("The user has no tag for the management UI.");
             }
             return UsernamePasswordAuthenticationToken.authenticated(user, null, List.of());
         }

@@ -1,5 +1,6 @@
 package io.leveret.admin.web;
 
+import io.leveret.admin.security.BodyMemory;
 import io.leveret.admin.web.api.ApiAccess;
 import io.leveret.admin.web.api.JsonRequests;
 import io.leveret.admin.web.page.FragmentRendering;
@@ -44,8 +45,8 @@ class WebConfiguration {
     }
 
     @Bean
-    FilterRegistrationBean<JsonRequests> jsonRequests() {
-        FilterRegistrationBean<JsonRequests> filter = new FilterRegistrationBean<>(new JsonRequests());
+    FilterRegistrationBean<JsonRequests> jsonRequests(BodyMemory memory) {
+        FilterRegistrationBean<JsonRequests> filter = new FilterRegistrationBean<>(new JsonRequests(memory));
         filter.addUrlPatterns("/api/*");
         return filter;
     }

@@ -154,7 +154,7 @@ class NodeClientTest {
     }
 
     private static NodeClient client(String secret, String... nodes) {
-        ClusterSettings settings = new ClusterSettings(List.of(nodes), secret, "", PATIENCE, PATIENCE, PATIENCE);
+        ClusterSettings settings = new ClusterSettings(List.of(nodes), secret, "", false, PATIENCE, PATIENCE, PATIENCE);
         Caller nobody = new Caller() {
             @Override
             public String name() {

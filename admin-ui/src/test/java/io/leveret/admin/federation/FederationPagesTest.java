@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.view.PolicyView;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -61,5 +62,31 @@ class FederationPagesTest extends WithoutBrowserTest {
                         .contains("\"uri\":\"amqp://b\"", "\"max-hops\":2")
                         .doesNotContain("exchange"));
         assertThat(get("/federation").body()).contains("The upstream new is saved.");
+    }
+
+    @Test
+    void aPolicyAndALinkThatCannotWorkShowTheirReasons() throws Exception {
+        NODE.shows(
+                "/federation-links",
+                List.of(Map.of(
+                        "type", "queue",
+                        "queue", "orders",
+                        "upstream_queue", "orders",
+                        "vhost", "/",
+                        "upstream", "",
+                        "id", "0a1b2c3d",
+                        "status", "error",
+                        "error", "the upstream set has an entry",
+                        "uri", "")));
+        NODE.shows("/parameters/federation-upstream", List.of());
+        NODE.shows("/policies", List.of(new PolicyView("/", "odd", "(", "all", Map.of(), 0, "it matches <nothing>")));
+        NODE.shows("/policies/usage", List.of());
+        logIn("guest", "pw");
+
+        assertThat(get("/federation").body())
+                .contains("failed", "the upstream set has an entry")
+                .doesNotContain("Restart");
+        assertThat(get("/policies").body())
+                .contains(">failed<", "it matches &lt;nothing&gt;", "name=\"delete\" value=\"odd\"");
     }
 }

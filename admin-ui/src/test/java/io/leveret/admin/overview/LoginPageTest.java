@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.WithoutBrowserTest;
 import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,12 +28,18 @@ class LoginPageTest extends WithoutBrowserTest {
     @CsvSource({
         "guest,wrong,The user name or the password is wrong.",
         "nosuch,pw,The user name or the password is wrong.",
-        "non,pw,non has none of the tags"
+        "non,pw,This user has none of the tags"
     })
     void aRefusedLoginDoesNotRevealWhetherTheNameExists(String user, String password, String sentence)
             throws Exception {
-        assertThat(logIn(user, password).headers().firstValue("location"))
-                .hasValueSatisfying(to -> assertThat(to).contains("/login"));
-        assertThat(get("/login").body()).contains(sentence);
+        assertThat(page(logIn(user, password))).contains(sentence);
+    }
+
+    @Test
+    void thereIsNoSessionBeforeALogin() throws Exception {
+        for (HttpResponse<String> answer :
+                List.of(get("/queues"), get("/login"), logIn("guest", "wrong"), post("/queues", Map.of()))) {
+            assertThat(answer.headers().allValues("set-cookie")).noneMatch(each -> each.startsWith("leveret="));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.leveret.admin.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
@@ -23,9 +24,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The pages of a cluster with 10,000 queues. The other tests have a node that only knows whole lists. */
@@ -38,6 +41,9 @@ class ManyQueuesTest extends AdminTest {
 
     private volatile List<String> asked = List.of();
     private PageClient client;
+
+    @Autowired
+    private QueueList queueList;
 
     /** The first node leads the queues whose names end in 0. */
     private static QueueView queue(String name) {
@@ -107,6 +113,23 @@ class ManyQueuesTest extends AdminTest {
                         "\"total_count\":10000",
                         "[{\"name\":\"q12999\"},{\"name\":\"q12998\"}]");
         assertThat(asked).hasSize(2);
+    }
+
+    @Test
+    void internalQueuesAreListedApartUnlessTheQuestionIsAboutReplicas() throws Exception {
+        List<QueueGroup> groups = Stream.of("amq.standby", "q1")
+                .map(name -> new QueueGroup(queue(name), List.of(name)))
+                .toList();
+        NODE.on(GROUPS, request -> FakeNode.json(200, groups));
+        queueList.clear();
+
+        assertThat(client.get("/queues").body()).contains("All 1", "Internal 1");
+        assertThat(asked).containsExactly("q1");
+        client.get("/queues?kind=internal");
+        assertThat(asked).containsExactly("amq.standby");
+        client.get("/queues?leader=" + Samples.N2);
+        assertThat(asked).containsExactly("amq.standby", "q1");
+        queueList.clear();
     }
 
     @Test

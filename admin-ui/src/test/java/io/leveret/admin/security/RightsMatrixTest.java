@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeCluster;
 import io.leveret.admin.fixture.PageClient;
+import io.leveret.model.view.ParameterView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -151,6 +153,30 @@ class RightsMatrixTest extends AdminTest {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void onlyAnAdministratorReadsThePasswordsOfAStandbyLink() throws Exception {
+        Map<String, Object> value = Map.of("src-queue", "amq.standby", "src-uri", "amqp://standby:sesame@active");
+        ParameterView link = new ParameterView(value, "/", "shovel", "standby", null);
+        List<String> lists = List.of("/parameters", "/parameters/shovel", "/parameters/shovel/%2F");
+        lists.forEach(each -> NODE.shows(each, List.of(link)));
+        NODE.shows("/parameters/shovel/%2F/standby", link);
+
+        for (String path : Stream.concat(lists.stream(), Stream.of("/parameters/shovel/%2F/standby"))
+                .toList()) {
+            for (String user : List.of("pol", "guest")) {
+                String password = Base64.getEncoder().encodeToString((user + ":pw").getBytes(StandardCharsets.UTF_8));
+                HttpRequest request = request("GET", "/api" + path)
+                        .header("Authorization", "Basic " + password)
+                        .build();
+                assertThat(HTTP.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body()
+                                .contains("sesame"))
+                        .as("%s reads %s", user, path)
+                        .isEqualTo(user.equals("guest"));
+            }
+        }
     }
 
     private void tryVhosts(Row row, String user, List<String> wrong) throws Exception {

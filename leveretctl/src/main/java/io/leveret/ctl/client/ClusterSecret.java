@@ -8,9 +8,14 @@ import java.util.Comparator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The secret that signs requests. It comes from the same variables as for the nodes. */
-public record ClusterSecret(Map<String, String> environment) {
+/** The secret that signs requests. It comes from the command line, or from the same variables as for the nodes. */
+public record ClusterSecret(Map<String, String> environment, Map<String, String> options) {
+    private static final String OPTION = "erlang-cookie";
+
     public String read() {
+        if (options.containsKey(OPTION)) {
+            return Cookie.secret(options.get(OPTION));
+        }
         Path file = file();
         try {
             return (file == null ? given() : Files.readString(file)).strip();
@@ -24,6 +29,9 @@ public record ClusterSecret(Map<String, String> environment) {
 
     /** Where the secret comes from, in words. */
     public String source() {
+        if (options.containsKey(OPTION)) {
+            return "the option --" + OPTION;
+        }
         Path file = file();
         if (file != null) {
             return "the file " + file.toAbsolutePath() + (Files.isReadable(file) ? "" : ", which cannot be read");

@@ -25,6 +25,7 @@ public final class ControlClient {
 
     private final NodeAddress address;
     private final Supplier<String> secret;
+    private final boolean isTlsRequired;
     private final int timeoutMillis;
     private @Nullable SignedClient signed;
 
@@ -32,14 +33,15 @@ public final class ControlClient {
      * @param secret asked only for a request, because some commands need no node
      * @param timeoutMillis how long to wait for an answer; 0 means without a limit
      */
-    public ControlClient(NodeAddress address, Supplier<String> secret, int timeoutMillis) {
+    public ControlClient(NodeAddress address, Supplier<String> secret, boolean isTlsRequired, int timeoutMillis) {
         this.address = address;
         this.secret = secret;
+        this.isTlsRequired = isTlsRequired;
         this.timeoutMillis = timeoutMillis;
     }
 
     public ControlClient withoutTimeout() {
-        return new ControlClient(address, secret, 0);
+        return new ControlClient(address, secret, isTlsRequired, 0);
     }
 
     /** The node's answer, with its version of the control API. */
@@ -137,7 +139,10 @@ public final class ControlClient {
     private synchronized SignedClient signed() {
         if (signed == null) {
             signed = new SignedClient(
-                    new ControlSignature(secret.get()), System::currentTimeMillis, new SecureRandom()::nextBytes);
+                    new ControlSignature(secret.get()),
+                    System::currentTimeMillis,
+                    new SecureRandom()::nextBytes,
+                    isTlsRequired);
         }
         return signed;
     }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 
 /** Carries the CLI's requests. {@code HttpTransport} would take longer to start than most commands run. */
 final class UrlTransport {
@@ -17,6 +19,10 @@ final class UrlTransport {
     static ControlResponse send(ControlRequest request) throws IOException {
         int timeoutMillis = (int) request.timeout().toMillis();
         HttpURLConnection connection = (HttpURLConnection) request.uri().toURL().openConnection();
+        SSLContext tls = request.tls();
+        if (tls != null) {
+            ((HttpsURLConnection) connection).setSSLSocketFactory(tls.getSocketFactory());
+        }
         connection.setConnectTimeout(timeoutMillis == 0 ? CONNECT_MILLIS : Math.min(timeoutMillis, CONNECT_MILLIS));
         connection.setReadTimeout(timeoutMillis);
         connection.setRequestMethod(request.method());

@@ -84,7 +84,7 @@ public record Call(
     /** Prints an informational message, unless the options or the format forbid it. */
     public void say(String sentence) {
         if (isVerbose()) {
-            out.println(sentence);
+            print(sentence);
         }
     }
 
@@ -100,6 +100,6 @@ public record Call(
 
     /** Prints a line of the result. */
     public void print(String line) {
-        out.println(line);
+        out.println(ControlCharacters.inOutput(line));
     }
 }

@@ -37,7 +37,8 @@ public final class CommandLineParser {
             Option.flag("--dry-run", "Checks the command line, and does not run the command"),
             Option.ignored("--vhost", "<vhost>").or("-p"),
             Option.ignored("--printer", "<printer>"),
-            Option.ignored("--erlang-cookie", "<cookie>"));
+            Option.value(
+                    "--erlang-cookie", "<cookie>", "The cookie of the cluster, in place of the configured secret"));
 
     static {
         // All values are texts. Picocli would load converters for many types, and look for Groovy, at each start.

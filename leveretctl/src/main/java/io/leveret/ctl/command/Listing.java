@@ -98,7 +98,8 @@ public final class Listing {
         if (hasHeader()) {
             call.print(String.join("\t", columns));
         }
-        rows.forEach(row -> call.print(row.stream().map(Texts::plain).collect(Collectors.joining("\t"))));
+        rows.forEach(row -> call.print(
+                row.stream().map(Texts::plain).map(ControlCharacters::inCell).collect(Collectors.joining("\t"))));
     }
 
     private void printCsv() {
@@ -108,8 +109,15 @@ public final class Listing {
         if (hasHeader()) {
             call.print(columns.stream().map(Listing::quoted).collect(Collectors.joining(",")));
         }
-        rows.forEach(row ->
-                call.print(row.stream().map(value -> quoted(Texts.plain(value))).collect(Collectors.joining(","))));
+        rows.forEach(row -> call.print(row.stream()
+                .map(value -> quoted(notAFormula(Texts.plain(value))))
+                .collect(Collectors.joining(","))));
+    }
+
+    /** A spreadsheet would evaluate such a text, even in quotes. */
+    private static String notAFormula(String text) {
+        boolean isFormula = !text.isEmpty() && "=+-@\t\n".indexOf(text.charAt(0)) >= 0 && !text.matches("-[0-9.]*");
+        return isFormula ? "'" + text : text;
     }
 
     private static String quoted(String text) {
@@ -140,7 +148,10 @@ public final class Listing {
             return;
         }
         List<List<String>> cells = rows.stream()
-                .map(row -> row.stream().map(Listing::cell).toList())
+                .map(row -> row.stream()
+                        .map(Listing::cell)
+                        .map(ControlCharacters::inCell)
+                        .toList())
                 .toList();
         int[] widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++) {
@@ -152,23 +163,23 @@ public final class Listing {
                             .max()
                             .orElse(0));
         }
-        call.print(rule(widths, "l", "w", "k"));
+        call.out().println(rule(widths, "l", "w", "k"));
         StringBuilder header = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
             header.append(bar()).append(" \u001b[1m").append(columns.get(i)).append("\u001b[0m");
             header.append(" ".repeat(widths[i] - columns.get(i).length() + 1));
         }
-        call.print(header + bar());
+        call.out().println(header + bar());
         for (List<String> row : cells) {
-            call.print(rule(widths, "t", "n", "u"));
+            call.out().println(rule(widths, "t", "n", "u"));
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
                 line.append(bar()).append(' ').append(row.get(i));
                 line.append(" ".repeat(widths[i] - row.get(i).length() + 1));
             }
-            call.print(line + bar());
+            call.out().println(line + bar());
         }
-        call.print(rule(widths, "m", "v", "j"));
+        call.out().println(rule(widths, "m", "v", "j"));
     }
 
     /** Formats a value. Lists have no brackets. */

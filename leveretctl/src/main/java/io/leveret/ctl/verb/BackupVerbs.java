@@ -6,12 +6,13 @@ import io.leveret.ctl.backup.BackupFolder.SavedQueue;
 import io.leveret.ctl.backup.MessagePages;
 import io.leveret.ctl.backup.Restore;
 import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.definition.QueueKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -112,16 +111,12 @@ final class BackupVerbs {
                 .<JsonNode>map(each -> Texts.NODES
                         .objectNode()
                         .put("vhost", each.path("vhost").asString(""))
-                        .put("name", "amq.delayed." + each.path("name").asString("")))
+                        .put("name", QueueKind.DELAY_PREFIX + each.path("name").asString("")))
                 .toList();
     }
 
     private static Predicate<String> pattern(Call call, String option) {
-        try {
-            return Pattern.compile(call.options().getOrDefault(option, "")).asPredicate();
-        } catch (PatternSyntaxException e) {
-            throw UsageFailure.badArgument("--" + option + " is not a regular expression: " + e.getDescription());
-        }
+        return new NamePattern("--" + option, call.options().getOrDefault(option, ""));
     }
 
     private static void restore(Call call, BackupFolder folder) throws IOException {

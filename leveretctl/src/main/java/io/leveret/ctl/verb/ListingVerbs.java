@@ -152,7 +152,10 @@ public final class ListingVerbs {
                                 Option.VHOST,
                                 Option.flag("--online", "Lists only the queues that are running"),
                                 Option.flag("--offline", "Lists only the queues that are down or stopped"),
-                                Option.flag("--local", "Lists only the queues whose leader is on the target node")),
+                                Option.flag("--local", "Lists only the queues whose leader is on the target node"),
+                                Option.flag(
+                                        "--internal",
+                                        "Lists the broker's own queues instead: amq.standby and amq.delayed.*")),
                 Verb.of(
                                 "list_unresponsive_queues",
                                 Group.MONITORING,
@@ -178,7 +181,11 @@ public final class ListingVerbs {
 
     /** The list. It is empty for a vhost that does not exist, as in rabbitmqctl. */
     private static JsonNode ofVhost(Call call, String kind) {
-        ControlClient.Answer answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
+        ControlClient.Answer answer = call.client()
+                .ask(
+                        "GET",
+                        PercentEncoding.path(kind, call.vhost()) + (call.has("internal") ? "?internal=true" : ""),
+                        null);
         return answer.isMissing()
                 ? Texts.NODES.arrayNode()
                 : ControlClient.accepted(answer).body();

@@ -2,10 +2,10 @@ package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for the log and the events of a node. */
@@ -95,20 +93,14 @@ public final class LogVerbs {
     }
 
     private static void events(Call call) {
-        Pattern wanted;
-        try {
-            wanted = Pattern.compile(call.options().getOrDefault("pattern", ""));
-        } catch (PatternSyntaxException e) {
-            throw UsageFailure.badArgument("--pattern is not a regular expression: " + e.getDescription());
-        }
+        NamePattern wanted = new NamePattern("--pattern", call.options().getOrDefault("pattern", ""));
         follow(call, "/node/events", () -> {}, slice -> {
             if (slice.path("missed").asLong(0) > 0) {
                 call.print(
                         Texts.NODES.objectNode().put("event", "events_missed").set("count", slice.path("missed")));
             }
             slice.path("items").values().stream()
-                    .filter(event ->
-                            wanted.matcher(event.path("event").asString("")).find())
+                    .filter(event -> wanted.test(event.path("event").asString("")))
                     .forEach(event -> call.print(event));
         });
     }

@@ -92,7 +92,7 @@ final class MachineVerbs {
     }
 
     private static void secretSource(Call call) {
-        String source = new ClusterSecret(call.environment()).source();
+        String source = new ClusterSecret(call.environment(), call.options()).source();
         call.tell(
                 "The cluster secret comes from " + source,
                 Texts.NODES.objectNode().put("source", source));
@@ -101,7 +101,7 @@ final class MachineVerbs {
     /** Asks no node, because one with another secret would not answer. */
     private static void secretHash(Call call) {
         // The plain hash of a long secret is its key for HMAC, so that must not be shown.
-        String marked = "fingerprint of " + new ClusterSecret(call.environment()).read();
+        String marked = "fingerprint of " + new ClusterSecret(call.environment(), call.options()).read();
         String hash = ControlSignature.digest(marked.getBytes(StandardCharsets.UTF_8));
         call.say("Hash of the cluster secret that this CLI uses ...");
         call.tell(hash, Texts.NODES.objectNode().put("result", "ok").put("value", hash));

@@ -1,16 +1,14 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.CtlFailure;
-import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Plugins;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -110,11 +108,7 @@ final class PluginVerbs {
     }
 
     private static boolean isLike(String name, String pattern) {
-        try {
-            return Pattern.compile(pattern).matcher(name).find();
-        } catch (PatternSyntaxException e) {
-            throw UsageFailure.badArgument("'" + pattern + "' is not a regular expression: " + e.getDescription());
-        }
+        return new NamePattern("'" + pattern + "'", pattern).test(name);
     }
 
     private static void enable(Call call) {

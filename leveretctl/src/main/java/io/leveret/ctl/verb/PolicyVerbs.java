@@ -27,6 +27,8 @@ final class PolicyVerbs {
             "Of the policies that match, the one with the highest priority applies (default: 0)");
     private static final Option APPLY_TO = Option.value(
             "--apply-to", "<apply-to>", "all (default), queues, classic_queues, quorum_queues or exchanges");
+    private static final Option DRY_RUN =
+            Option.flag("--dry-run", "Previews the effect on the queues, and changes nothing");
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "pattern", "apply-to", "definition", "priority");
 
@@ -40,14 +42,14 @@ final class PolicyVerbs {
                                 "Clears an operator policy",
                                 call -> clear(call, "operator-policies", "operator policy"))
                         .withArguments("<name>")
-                        .withOptions(Option.VHOST),
+                        .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "clear_policy",
                                 Group.POLICIES,
                                 "Clears (removes) a policy",
                                 call -> clear(call, "policies", "policy"))
                         .withArguments("<name>")
-                        .withOptions(Option.VHOST),
+                        .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "list_operator_policies",
                                 Group.POLICIES,
@@ -66,32 +68,48 @@ final class PolicyVerbs {
                                 "Sets an operator policy that overrides a subset of arguments in user policies",
                                 call -> set(call, "operator-policies", "operator policy override"))
                         .withArguments("<name> <pattern> <definition>")
-                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO),
+                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN),
                 Verb.of(
                                 "set_policy",
                                 Group.POLICIES,
                                 "Sets or updates a policy",
                                 call -> set(call, "policies", "policy"))
                         .withArguments("<name> <pattern> <definition>")
-                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO));
+                        .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN));
     }
 
     private static void set(Call call, String kind, String word) {
         String priority = call.options().getOrDefault("priority", "0");
         String definition = call.argument(2);
         call.client().get("/node");
-        call.say("Setting " + word + " \"" + call.argument(0) + "\" for pattern \"" + call.argument(1) + "\" to \""
-                + definition + "\" with priority \"" + priority + "\" for vhost \"" + call.vhost() + "\" ...");
+        if (!call.has("dry-run")) {
+            call.say("Setting " + word + " \"" + call.argument(0) + "\" for pattern \"" + call.argument(1) + "\" to \""
+                    + definition + "\" with priority \"" + priority + "\" for vhost \"" + call.vhost() + "\" ...");
+        }
         ObjectNode body = Texts.NODES.objectNode();
         body.put("pattern", call.argument(1));
         body.set("definition", parsed(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        Answer answer = call.client().ask("PUT", PercentEncoding.path(kind, call.vhost(), call.argument(0)), body);
+        Answer answer = call.has("dry-run")
+                ? call.client()
+                        .ask(
+                                "POST",
+                                PercentEncoding.path(kind, "preview"),
+                                body.put("vhost", call.vhost()).put("name", call.argument(0)))
+                : call.client().ask("PUT", PercentEncoding.path(kind, call.vhost(), call.argument(0)), body);
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
-        ControlClient.accepted(answer);
+        finish(call, answer);
+    }
+
+    private static void finish(Call call, Answer answer) {
+        JsonNode preview = ControlClient.accepted(answer).body();
+        if (call.has("dry-run")) {
+            call.say("Dry run: nothing was changed.");
+            call.tell(PolicyPreviewLines.of(preview), preview);
+        }
     }
 
     /** Parses an argument as JSON. */
@@ -105,12 +123,18 @@ final class PolicyVerbs {
 
     private static void clear(Call call, String kind, String word) {
         call.client().get("/node");
-        call.say("Clearing " + word + " \"" + call.argument(0) + "\" on vhost \"" + call.vhost() + "\" ...");
-        Answer answer = call.client().ask("DELETE", PercentEncoding.path(kind, call.vhost(), call.argument(0)), null);
+        String path = PercentEncoding.path(kind, call.vhost(), call.argument(0));
+        Answer answer;
+        if (call.has("dry-run")) {
+            answer = call.client().ask("GET", path + "/deletion", null);
+        } else {
+            call.say("Clearing " + word + " \"" + call.argument(0) + "\" on vhost \"" + call.vhost() + "\" ...");
+            answer = call.client().ask("DELETE", path, null);
+        }
         if (answer.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist");
         }
-        ControlClient.accepted(answer);
+        finish(call, answer);
     }
 
     private static void list(Call call, String kind, String words) {

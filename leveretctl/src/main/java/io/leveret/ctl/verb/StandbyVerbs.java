@@ -10,6 +10,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.QueueKind;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The command for a cluster that follows another one. Each link is a shovel from the queue of copies over there. */
 final class StandbyVerbs {
-    private static final String COPIES = "amq.standby";
+
     private static final String NAME = "standby";
     private static final List<String> COLUMNS = List.of(
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
@@ -57,7 +58,7 @@ final class StandbyVerbs {
                 Arrays.stream(call.argument(1).split(","))
                         .map(uri -> uri + path)
                         .toList());
-        link.put("src-queue", COPIES);
+        link.put("src-queue", QueueKind.STANDBY_NAME);
         link.put("src-definitions-uri", call.argument(2));
         link.put("dest-uri", "amqp://" + path);
         if (call.client()
@@ -76,7 +77,7 @@ final class StandbyVerbs {
         List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
         return call.client().get("/parameters/shovel").values().stream()
                 .filter(each ->
-                        each.path("value").path("src-queue").asString("").equals(COPIES))
+                        each.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
                 .filter(each -> !call.has("vhost") || isSame(each, "vhost", call.vhost()))
                 .map(each -> shovels.stream()
                         .filter(shovel -> isSame(

@@ -8,13 +8,18 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.UriPasswords;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -111,9 +116,13 @@ final class SupportVerbs {
     private static void section(Call call, List<Verb> verbs, String name, Map<String, String> options) {
         Verb verb = Verb.find(verbs, name);
         if (verb != null) {
-            verb.action()
-                    .run(new Call(call.program(), List.of(), options, call.client(), call.out(), call.environment()));
-            call.print("");
+            ByteArrayOutputStream section = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(section, true, StandardCharsets.UTF_8);
+            verb.action().run(new Call(call.program(), List.of(), options, call.client(), out, call.environment()));
+            // A report is sent to other people. JSON has no spaces, so each of its texts is looked at alone.
+            call.print(Stream.of(section.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
+                    .map(part -> UriPasswords.hiddenIn(part, "(hidden)"))
+                    .collect(Collectors.joining("\"")));
         }
     }
 

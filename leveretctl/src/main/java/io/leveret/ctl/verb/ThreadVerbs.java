@@ -74,8 +74,10 @@ final class ThreadVerbs {
         // The first screen comes soon.
         for (int seconds = 1; !call.out().checkError(); seconds = interval) {
             Listing threads = busiest(call, seconds, ROWS_ON_SCREEN);
-            call.say(CLEAR_SCREEN + "Node " + call.node() + " is "
-                    + call.client().state() + ". Ctrl-C ends this view.");
+            if (call.isVerbose()) {
+                call.out().print(CLEAR_SCREEN);
+            }
+            call.say("Node " + call.node() + " is " + call.client().state() + ". Ctrl-C ends this view.");
             threads.printList();
         }
     }

@@ -37,6 +37,28 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
+    void aDryRunOnlyAsksForAPreview() {
+        String preview = "200 {\"matched\":3,\"applied\":2,\"mirrors_dropped\":1,\"limited\":0,"
+                + "\"queues\":[{\"name\":\"q\",\"before\":[\"a\",\"b\"],\"after\":[\"a\"]}]}";
+        answers.put("POST /policies/preview", preview);
+        answers.put("GET /operator-policies/%2F/p/deletion", preview);
+        String printed = """
+                Dry run: nothing was changed.
+                Queues that match: 3
+                Queues that the policy applies to: 2
+                Mirrors that would be dropped: 1
+                q: [a, b] -> [a]
+                """;
+
+        assertThat(run("set_policy", "--dry-run", "p", "^q", "{}")).isEqualTo(new Run(0, printed, ""));
+        assertThat(run("clear_operator_policy", "--dry-run", "p")).isEqualTo(new Run(0, printed, ""));
+
+        assertThat(requests)
+                .noneMatch(each -> each.startsWith("PUT") || each.startsWith("DELETE"))
+                .anyMatch(each -> each.endsWith("\"vhost\":\"/\",\"name\":\"p\"}"));
+    }
+
+    @Test
     void refusedPoliciesHaveTheExitCodesOfRabbitMq() {
         answers.put(
                 "PUT /policies/%2F/bad",

@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.Containment;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
@@ -53,6 +54,10 @@ final class Bridge {
         /** Brings the definitions of the source here, if the plan wants it. @return why that failed; null when it did not */
         @Nullable
         String followDefinitions(BridgePlan plan);
+
+        /** Why the rights of its author do not let the bridge run now; null if they do. */
+        @Nullable
+        String refusal(BridgePlan plan);
 
         /** The addresses in random order. */
         List<BrokerAddress> shuffled(List<BrokerAddress> addresses);
@@ -129,11 +134,14 @@ final class Bridge {
             if (retry != null) {
                 retry.cancel();
             }
-            closeRun();
-            if (isForGood && plan.from().place() instanceof SourcePlace.Copy copy && copy.isDeletedAtEnd()) {
-                deleteCopy(copy);
+            try {
+                closeRun();
+                if (isForGood && plan.from().place() instanceof SourcePlace.Copy copy && copy.isDeletedAtEnd()) {
+                    deleteCopy(copy);
+                }
+            } finally {
+                then.run();
             }
-            then.run();
         });
         thread.close();
     }
@@ -178,11 +186,16 @@ final class Bridge {
         }
     }
 
+    /** A task of this bridge has thrown on another thread. Any thread. */
+    void failed(Throwable cause) {
+        thread.execute(() -> broken(cause));
+    }
+
     private void broken(Throwable cause) {
         LOG.error("{} failed unexpectedly", plan.shown(), cause);
         Run current = run;
         if (current != null) {
-            fail(current, "an unexpected error: see the log of the node");
+            fail(current, Containment.reason(cause));
         }
     }
 
@@ -227,6 +240,7 @@ final class Bridge {
         private int secondsToDefinitions = DEFINITIONS_SECONDS;
 
         void open() throws BridgeException {
+            checkRights();
             String fault = followDefinitions();
             BrokerAddress to = first(plan.to().addresses(), address -> {
                 target = ends.target(plan, address);
@@ -254,6 +268,13 @@ final class Bridge {
             }
         }
 
+        private void checkRights() throws BridgeException {
+            String refusal = ends.refusal(plan);
+            if (refusal != null) {
+                throw new BridgeException(refusal);
+            }
+        }
+
         /** @return why definitions do not follow; null when they do, or need not. Messages go on in any case */
         private @Nullable String followDefinitions() {
             takenBeforeDefinitions = lag.taken();
@@ -277,6 +298,7 @@ final class Bridge {
         /** Runs on the bridge's thread, once a second. */
         private void measureLag() {
             try {
+                checkRights();
                 long now = clock.currentTimeMillis();
                 long waiting = Objects.requireNonNull(source).waiting();
                 progress.behind(waiting + lag.underWay(), lag.sample(now, waiting));
@@ -369,6 +391,11 @@ final class Bridge {
         @Override
         public void taken(SourceMessage message) {
             here(it -> {
+                String refusal = ends.refusal(plan);
+                if (refusal != null) {
+                    fail(this, refusal);
+                    return;
+                }
                 lag.add();
                 Message stamped = Objects.requireNonNull(stamp).on(message, clock.currentTimeMillis());
                 if (stamped == null) {

@@ -31,6 +31,9 @@ public interface BridgePlan {
     @Nullable
     UserName writer();
 
+    /** Throws {@link io.leveret.node.broker.auth.AccessRefusedException} if a right is missing, besides those at the ends. */
+    default void checkAuthor(BridgeRights rights) {}
+
     /** Changes messages on their way. @param route the two ends that are in use */
     Stamp stamp(Route route);
 

@@ -16,6 +16,7 @@ import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.TaskOwner;
+import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
@@ -34,6 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs each bridge of the cluster on exactly one node. A bridge with a {@link BridgePlan#companion} runs on the node that
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * one executor; any thread may call the public methods.
  */
 public final class Bridges implements MetadataListener, MajorityListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Bridges.class);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Many changes come together. */
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -76,6 +80,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     /** Proposals without an answer. */
     private final Set<String> asked = new HashSet<>();
 
+    private final FailureLog failures = new FailureLog();
+    private final AtomicBoolean isQueued = new AtomicBoolean();
     private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile FollowedDefinitions followed = (api, vhost) -> "this node cannot import definitions";
     private boolean isServing;
@@ -136,9 +142,19 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 || image.tasks() != seenTasks;
         seenTasks = image.tasks();
         if (isOfInterest) {
-            executor.execute(this::arrange);
+            arrangeNext();
         } else if (planners.stream().anyMatch(each -> each.isConcerned(delta))) {
             arrangeSoon();
+        }
+    }
+
+    /** An arrangement visits all bridges, so the changes that arrive before it begins share one. */
+    private void arrangeNext() {
+        if (isQueued.compareAndSet(false, true)) {
+            executor.execute(() -> {
+                isQueued.set(false);
+                arrange();
+            });
         }
     }
 
@@ -156,8 +172,9 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     /** Starts and stops bridges as the metadata say. */
     private void arrange() {
         ClusterImage image = node.store().cluster();
-        Map<String, BridgePlan> wanted = new TreeMap<>();
-        planners.forEach(each -> wanted.putAll(each.plans(image)));
+        Plans plans = Plans.of(image, planners);
+        failures.note(plans);
+        Map<String, BridgePlan> wanted = plans.byTask();
         for (Map.Entry<String, Bridge> each : running.entrySet()) {
             BridgePlan plan = each.getValue().plan();
             BridgePlan next = wanted.get(each.getKey());
@@ -166,7 +183,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             } else {
                 boolean isForGood = isServing
                         && (next == null
-                                || !next.from().place().equals(plan.from().place()));
+                                ? !plans.isUnknown(each.getKey())
+                                : !next.from().place().equals(plan.from().place()));
                 stop(each.getKey(), each.getValue(), isForGood);
             }
         }
@@ -291,17 +309,28 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                     .whenComplete((outcome, failure) -> executor.schedule(
                             () -> {
                                 asked.remove(task);
-                                arrange();
+                                arrangeNext();
                             },
                             failure == null && !outcome.isRefused() ? 0 : AGAIN_NANOS));
         }
     }
 
     private void start(String task, BridgePlan plan) {
-        Bridge bridge =
-                new Bridge(plan, new Ends(), node.clock(), executor, () -> planners.forEach(each -> each.done(plan)));
+        SerialExecutor own = new ContainedExecutor(executor, cause -> broken(task, cause));
+        Bridge bridge = new Bridge(
+                plan, new Ends(broker.on(own)), node.clock(), own, () -> planners.forEach(each -> each.done(plan)));
         running.put(task, bridge);
         bridge.start();
+    }
+
+    /** A task of one bridge has failed on the event loop. */
+    private void broken(String task, Throwable cause) {
+        Bridge bridge = running.get(task);
+        if (bridge == null) {
+            LOG.error("a bridge failed while it ended", cause);
+        } else {
+            bridge.failed(cause);
+        }
     }
 
     private void stop(String task, Bridge bridge, boolean isForGood) {
@@ -311,7 +340,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                     () -> executor.execute(() -> {
                         stopping.remove(task);
                         running.remove(task);
-                        arrange();
+                        arrangeNext();
                     }));
         }
     }
@@ -324,6 +353,12 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     }
 
     private final class Ends implements Bridge.Ends {
+        private final LocalBroker broker;
+
+        Ends(LocalBroker broker) {
+            this.broker = broker;
+        }
+
         @Override
         public Source source(BridgePlan plan, BrokerAddress address) {
             return address.isLocal()
@@ -360,6 +395,11 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             ApiAddress api = plan.definitions();
             String vhost = plan.from().addresses().get(0).vhostName();
             return api == null ? null : followed.follow(api, new VhostName(vhost));
+        }
+
+        @Override
+        public @Nullable String refusal(BridgePlan plan) {
+            return new BridgeRights(node.permissions()).refusal(plan);
         }
 
         @Override

@@ -3,7 +3,6 @@ package io.leveret.node.bridge;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
-import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -69,15 +68,13 @@ public record BrokerAddress(
 
     private static void check(String uri) throws InvalidAddressException {
         try {
-            if (new URI(uri).getHost() == null) {
-                throw new InvalidAddressException("has no valid host name");
-            }
+            HostUri.parse(uri);
         } catch (URISyntaxException e) {
             throw new InvalidAddressException("is not valid: " + e.getReason());
         }
     }
 
-    private static Map<String, String> options(@Nullable String query) {
+    private static Map<String, String> options(@Nullable String query) throws InvalidAddressException {
         Map<String, String> options = new LinkedHashMap<>();
         if (query != null) {
             for (String each : query.split("&")) {
@@ -90,8 +87,12 @@ public record BrokerAddress(
         return Map.copyOf(options);
     }
 
-    private static String decoded(String text) {
-        return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    private static String decoded(String text) throws InvalidAddressException {
+        try {
+            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidAddressException("has a % without two hexadecimal digits; write %25 for the sign itself");
+        }
     }
 
     /** The address of a vhost of this cluster. */

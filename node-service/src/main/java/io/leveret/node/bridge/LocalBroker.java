@@ -37,6 +37,11 @@ record LocalBroker(
 
     private static final long ANSWER_SECONDS_MAX = 30;
 
+    /** The same broker for one bridge, whose tasks run on this executor. */
+    LocalBroker on(SerialExecutor own) {
+        return new LocalBroker(vhosts, permissions, clusterName, isBlocked, ownerPrefix, own, serials);
+    }
+
     UserRights rights(@Nullable UserName user) {
         return new UserRights(permissions, user);
     }

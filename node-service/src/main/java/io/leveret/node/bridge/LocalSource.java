@@ -1,8 +1,5 @@
 package io.leveret.node.bridge;
 
-import io.leveret.model.QueueName;
-import io.leveret.node.broker.auth.AccessRefusedException;
-import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
@@ -52,14 +49,8 @@ final class LocalSource implements Source {
         VirtualHost found = broker.vhost(address.localVhost());
         vhost = found;
         try {
-            UserRights rights = broker.rights(plan.reader());
-            if (plan.from().place() instanceof SourcePlace.Queue wanted) {
-                rights.readQueue(new QueueName(found.name(), wanted.name()));
-            }
-            if (plan.from().place() instanceof SourcePlace.Existing existing) {
-                rights.readQueue(new QueueName(found.name(), existing.name()));
-            }
-            SourceQueue declared = SourceQueue.declare(new LocalTopology(found, rights, owner), plan, bindings);
+            Topology topology = new LocalTopology(found, broker.rights(plan.reader()), owner);
+            SourceQueue declared = SourceQueue.declare(topology, plan, bindings);
             queue = declared;
             QueueHandle opened = LocalBroker.await(found.openQueue(declared.name(), owner));
             handle = opened;
@@ -76,9 +67,9 @@ final class LocalSource implements Source {
             long before = waiting();
             LocalBroker.await(opened.subscribe(made, options).thenAcceptAsync(made::opened, broker.executor()));
             return new Opened(before, broker.clusterName().get());
-        } catch (AccessRefusedException | BridgeException e) {
+        } catch (BridgeException e) {
             close();
-            throw new BridgeException(String.valueOf(e.getMessage()));
+            throw e;
         }
     }
 

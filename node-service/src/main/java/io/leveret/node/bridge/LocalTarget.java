@@ -1,12 +1,14 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.UsedQueues;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.VirtualHost;
@@ -14,10 +16,8 @@ import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -46,7 +46,7 @@ final class LocalTarget implements Target, Publisher {
     /** Accessed on the event loop only, like {@link #queues}. */
     private final Map<Long, Unanswered> unanswered = new HashMap<>();
 
-    private final Set<QueueHandle> queues = new HashSet<>();
+    private final UsedQueues queues = new UsedQueues();
 
     LocalTarget(LocalBroker broker, BridgePlan plan, BrokerAddress address) {
         this.broker = broker;
@@ -77,6 +77,9 @@ final class LocalTarget implements Target, Publisher {
         String queue = plan.to().queue();
         String exchange = plan.to().exchange();
         if (queue != null) {
+            if (QueueKind.of(queue).isInternal()) {
+                throw new BridgeException("queue '" + queue + "' is internal: only the broker publishes to it");
+            }
             topology.declareIfMissing(
                     new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
             handle = LocalBroker.await(found.openQueue(queue, ""));
@@ -214,9 +217,6 @@ final class LocalTarget implements Target, Publisher {
     @Override
     public void close() {
         isClosed = true;
-        broker.executor().execute(() -> {
-            queues.forEach(queue -> queue.publisherClosed(this));
-            queues.clear();
-        });
+        broker.executor().execute(() -> queues.close(this));
     }
 }

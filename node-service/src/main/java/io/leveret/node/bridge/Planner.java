@@ -2,12 +2,11 @@ package io.leveret.node.bridge;
 
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import java.util.Map;
 
 /** Says which bridges the cluster should have. All nodes come to the same result. Called on one event loop. */
 public interface Planner {
-    /** The plans by task. The name of a task begins with a word that no other planner uses. */
-    Map<String, BridgePlan> plans(ClusterImage image);
+    /** Adds its plans. The name of a task begins with a word that no other planner uses. */
+    void plan(ClusterImage image, Plans into);
 
     /**
      * Whether a change may have changed the plans, or the bindings that their sources should have. Changes of parameters,

@@ -33,6 +33,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RemoteConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteConnections.class);
+    private static final Pattern PASSWORD = Pattern.compile("[a-z]++://[^/:@]*+:([^/@]*+)@");
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int HEARTBEAT_SECONDS = 10;
     /** RabbitMQ allows 2047 channels. Each end has one, and another one for a moment when it declares something. */
@@ -175,7 +178,8 @@ final class RemoteConnections implements AutoCloseable {
             throw new BridgeException(reason(e));
         } catch (TimeoutException e) {
             throw new BridgeException("no answer within " + CONNECT_MILLIS_MAX / 1000 + " seconds");
-        } catch (URISyntaxException | GeneralSecurityException e) {
+        } catch (URISyntaxException | GeneralSecurityException | IllegalArgumentException e) {
+            // The message may quote the password.
             throw new BridgeException(
                     "the address cannot be used: " + e.getClass().getSimpleName());
         }
@@ -215,10 +219,12 @@ final class RemoteConnections implements AutoCloseable {
         callbacks.shutdown();
     }
 
-    private static ConnectionFactory factory(BrokerAddress address, ExecutorService callbacks)
+    static ConnectionFactory factory(BrokerAddress address, ExecutorService callbacks)
             throws URISyntaxException, GeneralSecurityException, IOException {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(address.uri().replaceFirst("\\?.*", ""));
+        HostUri uri = HostUri.parse(withEncodedColons(address.uri().replaceFirst("\\?.*", "")));
+        factory.setUri(uri.rest());
+        factory.setHost(uri.host());
         factory.setAutomaticRecoveryEnabled(false);
         factory.setConnectionTimeout(CONNECT_MILLIS_MAX);
         factory.setHandshakeTimeout(CONNECT_MILLIS_MAX);
@@ -229,6 +235,16 @@ final class RemoteConnections implements AutoCloseable {
             secure(factory, address.options());
         }
         return factory;
+    }
+
+    /** A password may have colons. The client library would refuse it, and quote it in its error. */
+    private static String withEncodedColons(String uri) {
+        Matcher password = PASSWORD.matcher(uri);
+        return password.lookingAt()
+                ? uri.substring(0, password.start(1))
+                        + password.group(1).replace(":", "%3A")
+                        + uri.substring(password.end(1))
+                : uri;
     }
 
     private static int number(@Nullable String text, int otherwise) {

@@ -1,19 +1,17 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.ExchangeName;
-import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.model.definition.QueueKind;
 import java.util.Map;
 
 /** What a bridge reads at its source. */
 public sealed interface SourcePlace {
-    /** The queue that has copies of all publishes of its vhost. */
-    String COPIES = VirtualHost.COPIES;
 
     /** A queue. If it is missing, it is declared with these properties. */
     record Queue(String name, boolean isDurable, boolean isAutoDelete, Map<String, Object> arguments)
             implements SourcePlace {
         boolean isOfCopies() {
-            return name.equals(COPIES);
+            return QueueKind.of(name) == QueueKind.STANDBY;
         }
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.config;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -13,8 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,11 +62,10 @@ public record FirstStart(
 
     private static String pattern(EnvironmentSettings settings, String name) {
         String pattern = settings.text(name, ".*");
-        try {
-            Pattern.compile(pattern);
-        } catch (PatternSyntaxException e) {
-            throw new ConfigException(name + ": '" + pattern + "' is not a regular expression: " + e.getDescription());
-        }
+        PolicyValidation.checkPattern(pattern).ifPresent(fault -> {
+            throw new ConfigException(
+                    name + ": '" + pattern + "' is not a regular expression: " + fault.replaceAll("\\s+", " "));
+        });
         return pattern;
     }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and in containers. {@code docs/reference/configuration.md} describes each.
  *
  * @param members the nodes that a new node looks for, including itself
+ * @param isSafeMode the node only holds the metadata, so that an operator can remove a definition
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
  * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
  * @param netTickTime a node that is silent for this long counts as down
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeConfig(
         NodeName nodeName,
         NodeRole role,
+        boolean isSafeMode,
         Path data,
         String secret,
         List<MemberAddress> members,
@@ -82,6 +84,7 @@ public record NodeConfig(
         return new NodeConfig(
                 name,
                 role(settings),
+                settings.flag("LEVERET_SAFE_MODE"),
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
                 members,
@@ -103,6 +106,10 @@ public record NodeConfig(
                 TlsSettings.read(settings),
                 standby(settings, members.get(0), isAlone),
                 ShownSettings.variables(environment));
+    }
+
+    public boolean isTlsRequired() {
+        return tls != null && tls.isRequired();
     }
 
     public boolean isWitness() {

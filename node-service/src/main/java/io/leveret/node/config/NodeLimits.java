@@ -53,7 +53,8 @@ public record NodeLimits(
                 new ServerLimits(
                         number(settings, "LEVERET_CONNECTION_MAX", -1, 0, Integer.MAX_VALUE),
                         number(settings, "LEVERET_CHANNEL_MAX_PER_NODE", -1, 0, Integer.MAX_VALUE),
-                        (int) message),
+                        (int) message,
+                        usual.clientBytesMax()),
                 channels == 0 ? CHANNELS_MOST : (int) channels,
                 settings.given(MEMORY),
                 settings.given(DISK),

@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.control.PlainNodeException;
 import io.leveret.node.amqp.server.TlsConfig.ClientCertificates;
 import io.leveret.node.amqp.server.TlsConfig.LoginFrom;
 import io.leveret.node.tls.TlsFiles;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The settings of TLS.
  *
  * @param listeners for AMQP with TLS; empty: only the nodes use TLS
- * @param isForCluster whether the links and the Raft connections between the nodes use TLS, too
+ * @param isForCluster whether links, Raft and the control API use TLS, too
+ * @param isRequired whether this node refuses to call a control API without TLS
  */
 public record TlsSettings(
         List<InetSocketAddress> listeners,
@@ -22,7 +24,8 @@ public record TlsSettings(
         ClientCertificates clientCertificates,
         LoginFrom loginFrom,
         List<String> versions,
-        boolean isForCluster) {
+        boolean isForCluster,
+        boolean isRequired) {
 
     private static final String PORT = "LEVERET_TLS_PORT";
     private static final String KEY = "LEVERET_TLS_KEY";
@@ -34,12 +37,16 @@ public record TlsSettings(
     private static final String NEED = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
     private static final String LOGIN_FROM = "LEVERET_TLS_LOGIN_FROM";
     private static final String CLUSTER = "LEVERET_TLS_CLUSTER";
+    private static final String REQUIRE = PlainNodeException.SETTING;
     private static final String VERSIONS = "LEVERET_TLS_VERSIONS";
     private static final List<String> FURTHER =
             List.of(PORT, KEY, PASSWORD, CA, VERIFY, NEED, LOGIN_FROM, CLUSTER, VERSIONS);
 
     /** Null when TLS is not configured. @throws ConfigException when the settings contradict each other */
     static @Nullable TlsSettings read(EnvironmentSettings settings) {
+        if (settings.flag(REQUIRE) && !settings.flag(CLUSTER)) {
+            throw new ConfigException(REQUIRE + "=true needs " + CLUSTER + "=true");
+        }
         Path certificate = path(settings, CERTIFICATE);
         Path keyStore = path(settings, KEYSTORE);
         Path chain = certificate == null ? keyStore : certificate;
@@ -75,7 +82,8 @@ public record TlsSettings(
                 settings.words(VERSIONS, String.join(",", TlsProtocols.VERSIONS)).stream()
                         .map(TlsSettings::version)
                         .toList(),
-                settings.flag(CLUSTER));
+                settings.flag(CLUSTER),
+                settings.flag(REQUIRE));
     }
 
     private static ClientCertificates clientCertificates(boolean isVerified, boolean isNeeded) {

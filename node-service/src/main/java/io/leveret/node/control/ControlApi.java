@@ -3,6 +3,7 @@ package io.leveret.node.control;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.control.definitions.DefinitionsResource;
 import io.leveret.node.control.http.ControlServlet;
+import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.RequestGuard;
 import io.leveret.node.control.http.RequestMemory;
@@ -52,12 +53,13 @@ public final class ControlApi {
     private ControlApi() {}
 
     /** The servlet that answers for a node, in any state of its broker. */
-    public static HttpServlet servlet(NodeControl node, String secret, NodeClock clock, Randomness randomness) {
+    public static HttpServlet servlet(
+            NodeControl node, String secret, NodeClock clock, Randomness randomness, ControlTls tls) {
         ControlSignature signature = new ControlSignature(secret);
-        Resources resources = new Resources(node, new PeerControl(signature, clock, randomness));
+        Resources resources = new Resources(node, new PeerControl(signature, clock, randomness, tls.isRequired()));
         byte[] name = new byte[RECEIVER_BYTES];
         randomness.fill(name);
-        RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name));
+        RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name), tls);
         return new ControlServlet(guard, routes(resources, clock), RequestMemory.ofThisProcess());
     }
 

@@ -9,6 +9,7 @@ import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementForecast;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
@@ -45,6 +46,12 @@ public final class ClusterPlanner implements ControlScope.Planner {
         return running == null
                 ? CompletableFuture.completedFuture(false)
                 : running.moveLeaders(List.of(queue), to).thenApply(tried -> tried > 0);
+    }
+
+    @Override
+    public Map<QueueName, String> failures() {
+        PlacementController running = controller;
+        return running == null ? Map.of() : running.failures();
     }
 
     /** See {@link PlacementController#bringBack}. */

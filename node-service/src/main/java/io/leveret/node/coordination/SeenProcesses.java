@@ -12,21 +12,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process is seen while membership lists it, or while it can be heard on its link. After a partition the two return at
- * different times, and membership may even drop a process that this node is still connected to. Membership lists a
- * process for up to some seconds after its end, so the transport may know better.
+ * A process is seen while it can be heard on its link. When the link breaks, membership tells whether the process is
+ * still there. Hazelcast has no authentication, so its word counts only for a process that a link has proved, and only
+ * while nothing better contradicts it: its machine refuses connections, or Raft has not heard it for long.
  */
 public final class SeenProcesses implements Liveness, PeerListener, MembershipListener {
     private final PeerTransport transport;
     private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
-    private final Map<NodeName, Long> ended = new ConcurrentHashMap<>();
+    private final Predicate<NodeName> isSilent;
+    /** The boot on the last link to each node, until that process has ended. */
+    private final Map<NodeName, Long> proved = new ConcurrentHashMap<>();
+
     private volatile @Nullable Membership membership;
 
-    /** Before {@link PeerTransport#members} is first called. */
-    public SeenProcesses(PeerTransport transport) {
+    /**
+     * Before {@link PeerTransport#members} is first called.
+     *
+     * @param isSilent whether a node has not answered Raft for net_ticktime
+     */
+    public SeenProcesses(PeerTransport transport, Predicate<NodeName> isSilent) {
+        this.isSilent = isSilent;
         this.transport = transport;
         transport.listen(this);
     }
@@ -40,16 +49,13 @@ public final class SeenProcesses implements Liveness, PeerListener, MembershipLi
     @Override
     public @Nullable Long seenBoot(NodeName node) {
         PeerLink link = transport.link(node);
-        Long linked = link == null || !link.isConnected() ? null : Long.valueOf(link.peerBoot());
+        if (link != null && link.isConnected()) {
+            return link.peerBoot();
+        }
         Membership known = membership;
         Member member = known == null ? null : known.members().get(node);
-        if (member != null && member.boot() <= ended.getOrDefault(node, Long.MIN_VALUE)) {
-            member = null;
-        }
-        if (linked == null || member == null) {
-            return linked != null ? linked : member == null ? null : Long.valueOf(member.boot());
-        }
-        return Math.max(linked, member.boot());
+        Long boot = proved.get(node);
+        return boot != null && member != null && member.boot() == boot && !isSilent.test(node) ? boot : null;
     }
 
     @Override
@@ -73,13 +79,13 @@ public final class SeenProcesses implements Liveness, PeerListener, MembershipLi
 
     @Override
     public void processEnded(PeerLink link) {
-        ended.put(link.peer(), link.peerBoot());
+        proved.remove(link.peer(), link.peerBoot());
         changed();
     }
 
     @Override
     public void linkUp(PeerLink link) {
-        ended.remove(link.peer());
+        proved.put(link.peer(), link.peerBoot());
         changed();
     }
 

@@ -53,7 +53,8 @@ public record ClusterConnector(
         progress.outvoted()
                 .thenAccept(others -> restartReason.complete(
                         new RestartReason("its metadata contradicts that of " + others, null, true)));
-        SeenProcesses seen = new SeenProcesses(transport);
+        SeenProcesses seen = new SeenProcesses(
+                transport, node -> store.isSilent(node, settings.config().netTickTime()));
         transport.listen(new RaftPeerListener(store));
 
         // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.

@@ -414,7 +414,7 @@ public final class ClusterJoin {
     /** A node that is alone asks nobody, and needs no HTTP client. Any thread. */
     synchronized DiscoveryClient greetings() {
         if (greetings == null) {
-            greetings = new DiscoveryClient(config.secret(), clock, randomness);
+            greetings = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());
         }
         return greetings;
     }

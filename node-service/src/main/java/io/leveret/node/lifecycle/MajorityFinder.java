@@ -66,7 +66,7 @@ public final class MajorityFinder {
 
     private CompletableFuture<Optional<MajorityReport>> askOne(MemberAddress member, String clusterId) {
         if (greetings == null) {
-            greetings = new DiscoveryClient(config.secret(), clock, randomness);
+            greetings = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());
         }
         return greetings
                 .standing(member.control(), config.self(), clusterId)

@@ -103,7 +103,7 @@ public final class MemberStatus {
             case "starting" -> List.of(toStart(obstacle));
             case "leaving" -> List.of(toLeave());
             case "paused" -> List.of(roles.leader() == null ? majority() : "its disk, or the newest metadata");
-            default -> whileRunning();
+            default -> config.isSafeMode() ? List.of("a restart without LEVERET_SAFE_MODE") : whileRunning();
         };
     }
 

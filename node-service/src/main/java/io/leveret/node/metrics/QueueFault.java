@@ -6,5 +6,7 @@ package io.leveret.node.metrics;
  * @param isDown whether nobody can use the queue
  * @param isBroken whether the copy takes no part after a fault; otherwise it has lost messages by damage on disk
  * @param reason a sentence for operators
+ * @param isOfPlacement whether the reporting node cannot plan the queue's mirrors; it may have no copy then
  */
-public record QueueFault(String vhost, String name, boolean isDown, boolean isBroken, String reason) {}
+public record QueueFault(
+        String vhost, String name, boolean isDown, boolean isBroken, String reason, boolean isOfPlacement) {}

@@ -1,5 +1,6 @@
 package io.leveret.node.prometheus;
 
+import io.leveret.node.runtime.Containment;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -10,6 +11,7 @@ import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -17,16 +19,20 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes metrics in the text format of Prometheus, as far as a {@link Selection} asks for them and in its form. One
  * thread. Bound: the series of one metric, because each is written before the next is made.
  */
 final class Exposition {
+    private static final Logger LOG = LoggerFactory.getLogger(Exposition.class);
     private static final PrometheusTextFormatWriter FORMAT = PrometheusTextFormatWriter.create();
 
     private final Selection selection;
     private final OutputStream out;
+    private int failures;
 
     Exposition(Selection selection, OutputStream out) {
         this.selection = selection;
@@ -51,6 +57,20 @@ final class Exposition {
     /** Metrics that are the same on all nodes. Only the detailed form has them. */
     Section ofCluster(Family family) {
         return new Section(selection.isDetailed() && selection.hasAny(family), false);
+    }
+
+    /** How many series were left out so far, because their object could not give them. */
+    int failures() {
+        return failures;
+    }
+
+    /** Makes one series. If that fails, the others are still written. */
+    private void attempt(String metric, Object of, Runnable series) {
+        Throwable fault = Containment.faultOf(series);
+        // One fault may concern every object, at every scrape.
+        if (fault != null && ++failures == 1) {
+            LOG.error("the metric {} is left out for {}", metric, of, fault);
+        }
     }
 
     /** @throws UncheckedIOException when the client has left */
@@ -118,8 +138,10 @@ final class Exposition {
             CounterSnapshot.Builder metric = CounterSnapshot.builder()
                     .name(shown(name).replaceFirst("_total$", ""))
                     .help(help);
-            series.forEach((labels, value) ->
-                    metric.dataPoint(new CounterSnapshot.CounterDataPointSnapshot(value, labels, null, 0)));
+            series.forEach((labels, value) -> attempt(
+                    name,
+                    labels,
+                    () -> metric.dataPoint(new CounterSnapshot.CounterDataPointSnapshot(value, labels, null, 0))));
             return emit(metric.build());
         }
 
@@ -136,17 +158,21 @@ final class Exposition {
     }
 
     /** Metrics with a series for each row. A row whose value is NaN has none. */
-    static final class Rows<T> {
+    final class Rows<T> {
         private final Section section;
-        private final List<T> rows;
-        private final List<Labels> labels;
+        private final List<T> rows = new ArrayList<>();
+        private final List<Labels> labels = new ArrayList<>();
         private final boolean isSummed;
 
         private Rows(Section section, Collection<T> rows, Function<T, Labels> labels, boolean isSummed) {
             this.section = section;
-            this.rows = List.copyOf(rows);
-            this.labels = this.rows.stream().map(labels).toList();
             this.isSummed = isSummed;
+            for (T row : rows) {
+                attempt("with labels", "an object", () -> {
+                    this.labels.add(labels.apply(row));
+                    this.rows.add(row);
+                });
+            }
         }
 
         Rows<T> gauge(String name, String help, ToDoubleFunction<T> value) {
@@ -155,28 +181,32 @@ final class Exposition {
 
         /** @param join makes one value of two, for a figure whose sum would mean nothing */
         Rows<T> gauge(String name, String help, ToDoubleFunction<T> value, BinaryOperator<Double> join) {
-            section.gauge(name, help, series(value, join));
+            section.gauge(name, help, series(name, value, join));
             return this;
         }
 
         Rows<T> counter(String name, String help, ToDoubleFunction<T> value) {
-            section.counter(name, help, series(value, Double::sum));
+            section.counter(name, help, series(name, value, Double::sum));
             return this;
         }
 
         /** @param total the sum with the objects that are gone: Prometheus takes a counter that falls for a restart */
         Rows<T> counter(String name, String help, ToDoubleFunction<T> value, double total) {
-            section.counter(name, help, isSummed ? Map.of(Labels.EMPTY, total) : series(value, Double::sum));
+            section.counter(name, help, isSummed ? Map.of(Labels.EMPTY, total) : series(name, value, Double::sum));
             return this;
         }
 
-        private Map<Labels, Double> series(ToDoubleFunction<T> value, BinaryOperator<Double> join) {
+        private Map<Labels, Double> series(String name, ToDoubleFunction<T> value, BinaryOperator<Double> join) {
             Map<Labels, Double> series = new HashMap<>();
             for (int at = 0; at < rows.size(); at++) {
-                double figure = value.applyAsDouble(rows.get(at));
-                if (!Double.isNaN(figure)) {
-                    series.merge(labels.get(at), figure, join);
-                }
+                T row = rows.get(at);
+                Labels own = labels.get(at);
+                attempt(name, own, () -> {
+                    double figure = value.applyAsDouble(row);
+                    if (!Double.isNaN(figure)) {
+                        series.merge(own, figure, join);
+                    }
+                });
             }
             return isSummed && series.isEmpty() ? Map.of(Labels.EMPTY, 0.0) : series;
         }

@@ -75,6 +75,7 @@ final class MetricsServlet extends HttpServlet {
         BrokerMetrics broker = running.get().orElse(null);
         if (broker != null) {
             broker.write(broker.scrape(selection, ANSWER_WITHIN), selection, out);
+            out.general().gauge("leveret_metrics_failed", "Series that this scrape had to leave out", out.failures());
         }
         out.general().flag("leveret_node_running", "0 while the broker is stopped or waits to start", broker != null);
         setAside.get()

@@ -32,12 +32,10 @@ public final class BlockingThread implements Executor, AutoCloseable {
         thread.execute(() -> run(task));
     }
 
-    @SuppressWarnings("IllegalCatch") // an executor edge: here the fault of one owner ends
     private void run(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
-            broken.accept(e);
+        Throwable fault = Containment.faultOf(task);
+        if (fault != null) {
+            broken.accept(fault);
         }
     }
 

@@ -1,7 +1,11 @@
 package io.leveret.node.tls;
 
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateEncodingException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -99,6 +103,22 @@ public final class TlsMaterial {
     /** May be kept: it always uses the keys that were loaded last. */
     public X509ExtendedKeyManager keys() {
         return keys;
+    }
+
+    /** The certificates that this node may show now, in DER, without their chains. */
+    public List<byte[]> certificates() {
+        X509ExtendedKeyManager latest = state().keys;
+        List<byte[]> all = new ArrayList<>();
+        for (String type : List.of("RSA", "RSASSA-PSS", "EC", "EdDSA")) {
+            for (String alias : Objects.requireNonNullElse(latest.getServerAliases(type, null), new String[0])) {
+                try {
+                    all.add(latest.getCertificateChain(alias)[0].getEncoded());
+                } catch (CertificateEncodingException e) {
+                    throw new IllegalStateException("a certificate that was loaded cannot be encoded", e);
+                }
+            }
+        }
+        return all;
     }
 
     /** May be kept: it always uses the authorities that were loaded last. */

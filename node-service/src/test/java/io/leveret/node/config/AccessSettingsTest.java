@@ -64,6 +64,7 @@ class AccessSettingsTest {
                         + " LEVERET_TLS_VERIFY_PEER=true or",
                 "LEVERET_TLS_KEYSTORE=s LEVERET_TLS_CLUSTER=true | LEVERET_TLS_CA goes together with",
                 "LEVERET_TLS_CLUSTER=true | has no effect without",
+                "LEVERET_REQUIRE_TLS=true | needs LEVERET_TLS_CLUSTER=true",
                 "LEVERET_TLS_KEYSTORE=s LEVERET_TLS_FAIL_IF_NO_PEER_CERT=true | has no effect without",
                 "LEVERET_TLS_KEYSTORE=s LEVERET_TLS_LOGIN_FROM=dn | is neither distinguished_name nor common_name"
             })

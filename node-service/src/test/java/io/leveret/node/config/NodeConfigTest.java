@@ -180,6 +180,7 @@ class NodeConfigTest {
                 "LEVERET_HEARTBEAT | 70000 | is not within",
                 "LEVERET_DEFAULT_USER | shop | needs a password",
                 "LEVERET_DEFAULT_PERMISSION_READ | ( | is not a regular expression",
+                "LEVERET_DEFAULT_PERMISSION_READ | (a{1000}){1000} | is too large",
                 "LEVERET_NET_TICKTIME | 0 | is not within",
                 "LEVERET_GUEST_REMOTE | yes | neither true nor false",
                 "LEVERET_INITIAL_MEMBERS | rabbit2@localhost=h | does not name this node",
@@ -218,7 +219,8 @@ class NodeConfigTest {
     @Test
     void limitsMayHaveUnits() {
         Map<String, String> environment = new HashMap<>(Map.of("LEVERET_SECRET", SECRET));
-        assertThat(NodeLimits.of(environment, 2L << 30).server()).isEqualTo(new ServerLimits(-1, -1, 128 << 20));
+        assertThat(NodeLimits.of(environment, 2L << 30).server())
+                .isEqualTo(new ServerLimits(-1, -1, 128 << 20, 1L << 30));
         environment.put("LEVERET_CONNECTION_MAX", "100");
         environment.put("LEVERET_CHANNEL_MAX_PER_NODE", "infinity");
         environment.put("LEVERET_CHANNEL_MAX", "0");
@@ -226,7 +228,9 @@ class NodeConfigTest {
         environment.put("LEVERET_VM_MEMORY_HIGH_WATERMARK", "0.5");
         environment.put("LEVERET_DISK_FREE_LIMIT", "2GB");
         NodeLimits limits = NodeConfig.fromEnvironment(environment).limits();
-        assertThat(limits.server()).isEqualTo(new ServerLimits(100, -1, 16 << 20));
+        assertThat(limits.server())
+                .isEqualTo(
+                        new ServerLimits(100, -1, 16 << 20, Runtime.getRuntime().maxMemory() / 2));
         assertThat(limits.channelMax()).isEqualTo(65_535);
         try (MemoryWatch memory = new MemoryWatch();
                 ResourceWatch disk = new ResourceWatch(() -> 0, 0)) {

@@ -2,17 +2,29 @@ package io.leveret.node.control;
 
 import static io.leveret.node.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.model.ExchangeName;
 import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
+import io.leveret.model.json.LenientJson;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.broker.message.FieldTableCodec;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,7 +46,7 @@ class ControlBoundsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(folder, Map.of("LEVERET_MAX_MESSAGE_SIZE", "17MiB"));
     }
 
     @AfterAll
@@ -90,6 +102,74 @@ class ControlBoundsTest {
         assertThat(message.path("payload_bytes").intValue()).isEqualTo(17 * MEBIBYTE);
         assertThat(message.path("payload").stringValue()).hasSize(16 * MEBIBYTE);
         expect(204, node.ask("DELETE", "/queues/%2F/huge", ""));
+    }
+
+    @Test
+    void aPublishKeepsToTheLimitsOfAmqp() {
+        String path = "/exchanges/%2F/amq.default/publish";
+        String message = "{\"routing_key\":\"q\",\"payload\":\"%s\",\"properties\":{\"headers\":{\"h\":\"%s\"}}}";
+
+        expect(
+                400,
+                "406 PRECONDITION_FAILED - message size 17825793 is larger than configured max size 17825792",
+                node.ask("POST", path, message.formatted("x".repeat(17 * MEBIBYTE + 1), "")));
+        expect(400, "size of the properties", node.ask("POST", path, message.formatted("", "x".repeat(128 << 10))));
+    }
+
+    private static Connection connect() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(node.amqpPort);
+        return factory.newConnection();
+    }
+
+    @Test
+    void whatAClientCanDeclareCanBeExportedAndImported() throws Exception {
+        Map<String, Object> deepest = Map.of();
+        for (int i = 0; i < FieldTableCodec.DEPTH_MAX; i++) {
+            deepest = Map.of("k", deepest);
+        }
+        Map<String, Object> odd = new HashMap<>(
+                Map.of("nan", Double.NaN, "far", Float.POSITIVE_INFINITY, "bytes", new byte[] {-1}, "", new Date(0)));
+        odd.put("none", null);
+        odd.put("decimal", new BigDecimal("1e-200"));
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            for (Map<String, Object> arguments : List.of(deepest, odd)) {
+                String name = "odd" + arguments.size();
+                channel.queueDeclare(name, true, false, false, arguments);
+                channel.exchangeDeclare(name, "headers", true, false, arguments);
+                channel.queueBind(name, name, "", arguments);
+            }
+        }
+        String export = node.get("/definitions").body();
+        for (String each : List.of("queues/%2F/odd1", "queues/%2F/odd6", "exchanges/%2F/odd1", "exchanges/%2F/odd6")) {
+            expect(204, node.ask("DELETE", "/" + each, ""));
+        }
+
+        expect(204, node.ask("POST", "/definitions", JsonMapper.shared().writeValueAsString(LenientJson.read(export))));
+
+        assertThat(JsonMapper.shared().readTree(node.get("/definitions").body()))
+                .isEqualTo(JsonMapper.shared().readTree(export));
+        String tooDeep = "{\"value\":" + "[".repeat(64) + "]".repeat(64) + "}";
+        expect(400, "nested more than 64 deep", node.ask("PUT", "/global-parameters/deep", tooDeep));
+    }
+
+    @Test
+    void theCountsOfAnExchangeEndWithIt() throws Exception {
+        ExchangeName name = ExchangeName.of("/", "brief");
+        try (Connection connection = connect()) {
+            Channel early = connection.createChannel();
+            Channel late = connection.createChannel();
+            early.exchangeDeclare("brief", "fanout");
+            early.basicPublish("brief", "", null, new byte[0]);
+            late.basicPublish("brief", "", null, new byte[0]);
+            early.close();
+            await().until(() -> node.connections().publishedBefore().containsKey(name));
+
+            late.exchangeDelete("brief");
+        }
+        await().until(() -> node.connections().size() == 0);
+        assertThat(node.connections().publishedBefore()).doesNotContainKey(name);
     }
 
     @Test

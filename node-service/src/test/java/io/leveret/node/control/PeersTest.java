@@ -80,7 +80,8 @@ class PeersTest {
     private final SecureRandomness randomness = new SecureRandomness();
     private final SharedMetadata metadata = new SharedMetadata();
     private final SharedMetadata.Node store = metadata.node(SELF, 1, UUID.randomUUID());
-    private final PeerControl peers = new PeerControl(new ControlSignature("a secret for tests"), clock, randomness);
+    private final PeerControl peers =
+            new PeerControl(new ControlSignature("a secret for tests"), clock, randomness, false);
     private final Map<NodeName, HttpServer> servers = new HashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch bothAsked = new CountDownLatch(PEERS.size());
@@ -164,6 +165,7 @@ class PeersTest {
                 Map.of(),
                 List::of,
                 "1",
+                1,
                 randomness,
                 loops.next());
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -46,7 +47,7 @@ class RightsMatrixTest {
             "vhost-limits",
             "policies",
             "operator-policies",
-            "parameters",
+            "parameters", // see BackgroundRightsMatrixTest
             "shovels",
             "federation-links",
             "migration",
@@ -292,6 +293,83 @@ class RightsMatrixTest {
             others.remove(missing);
             check(row, others, false);
         }
+    }
+
+    /** Each permission on the name is granted. Only the standby queue is open, to administrators, and takes no bindings. */
+    @ParameterizedTest
+    @CsvSource({
+        "amq.standby, policymaker, false",
+        "amq.standby, administrator, true",
+        "amq.delayed.later, policymaker, false",
+        "amq.delayed.later, administrator, false"
+    })
+    void permissionsAreNotEnoughForAnInternalQueue(String queue, String tag, boolean isOpen) throws Exception {
+        objects();
+        node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"" + tag + "\"}");
+        node.ask(
+                "PUT",
+                "/exchanges/%2F/later",
+                "{\"type\":\"x-delayed-message\",\"arguments\":{\"x-delayed-type\":\"direct\"}}");
+        grant(Set.of("configure:.*", "write:.*", "read:.*", "topic-read:.*"));
+        try {
+            expect(201, node.ask("PUT", "/queues/%2F/amq.standby", "{\"durable\":true}"));
+            expect(401, node.ask("POST", "/bindings/%2F/e/topic/q/" + queue, "{}", USER));
+            assertThat(refusal(new AMQP.Queue.Bind.Builder()
+                            .queue(queue)
+                            .exchange("topic")
+                            .build()))
+                    .isEqualTo(AMQP.ACCESS_REFUSED);
+            String move = "{\"action\":\"move\",\"destination\":\"" + queue + "\"}";
+            expect(400, "is internal", node.ask("POST", "/queues/%2F/queue/moves", move, USER));
+            for (Row each : uses(queue)) {
+                Reply reply = node.ask(each.route(), each.path(), each.body(), USER);
+                assertThat(reply.status())
+                        .as("%s: %s", each.path(), reply.body())
+                        .isIn(isOpen ? List.of(200, 204) : List.of(401));
+                if (each.amqp() != null) {
+                    assertThat(refusal(each.amqp())).as("%s", each.amqp()).isEqualTo(isOpen ? 0 : AMQP.ACCESS_REFUSED);
+                }
+            }
+        } finally {
+            node.ask("DELETE", "/queues/%2F/amq.standby", "");
+        }
+    }
+
+    private static List<Row> uses(String queue) {
+        String path = "/queues/%2F/" + queue;
+        String get = "{\"count\":1,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}";
+        return List.of(
+                new Row(
+                        "PUT",
+                        path,
+                        "{\"durable\":true}",
+                        "",
+                        new AMQP.Queue.Declare.Builder().queue(queue).durable().build()),
+                new Row(
+                        "POST",
+                        path + "/get",
+                        get,
+                        "",
+                        new AMQP.Basic.Get.Builder().queue(queue).build()),
+                new Row(
+                        "GET",
+                        path + "/tail",
+                        "",
+                        "",
+                        new AMQP.Basic.Consume.Builder().queue(queue).build()),
+                new Row("GET", path + "/moves", "", "", null),
+                new Row(
+                        "DELETE",
+                        path + "/contents",
+                        "",
+                        "",
+                        new AMQP.Queue.Purge.Builder().queue(queue).build()),
+                new Row(
+                        "DELETE",
+                        path,
+                        "",
+                        "",
+                        new AMQP.Queue.Delete.Builder().queue(queue).build()));
     }
 
     private static void check(Row row, Set<String> granted, boolean isAllowed) throws Exception {

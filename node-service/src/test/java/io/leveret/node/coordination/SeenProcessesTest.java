@@ -16,8 +16,10 @@ import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SecureRandomness;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -32,7 +34,8 @@ class SeenProcessesTest {
     private final EventLoops loops = new EventLoops(1, (what, cause) -> {});
     private final NettyPeerTransport own = transport(A, 1);
     private final NettyPeerTransport other = transport(B, 7);
-    private final SeenProcesses seen = new SeenProcesses(own);
+    private final Set<NodeName> silent = new HashSet<>();
+    private final SeenProcesses seen = new SeenProcesses(own, silent::contains);
     private final SortedMap<NodeName, Member> members = new TreeMap<>();
     private final AtomicInteger changes = new AtomicInteger();
 
@@ -65,9 +68,10 @@ class SeenProcessesTest {
     }
 
     @Test
-    void aProcessIsSeenByItsLinkOrByMembership() {
+    void membershipOnlyConfirmsAProcessThatALinkHasProved() {
         seen.onChange(changes::incrementAndGet);
         seen.listenTo(new Listed());
+        listed(7);
         assertThat(seen.seenBoot(B)).isNull();
 
         own.members(Map.of(B, new InetSocketAddress("127.0.0.1", other.start())));
@@ -75,16 +79,17 @@ class SeenProcessesTest {
         assertThat(seen.seenBoot(B)).isEqualTo(7);
         await().until(() -> changes.get() == 1);
 
-        listed(6);
-        assertThat(seen.seenBoot(B))
-                .as("membership still lists the process before it")
-                .isEqualTo(7);
         listed(8);
-        assertThat(seen.seenBoot(B)).isEqualTo(8);
+        assertThat(seen.seenBoot(B)).as("anybody can claim a later process").isEqualTo(7);
 
         other.close();
         await().until(() -> changes.get() == 2);
-        assertThat(seen.seenBoot(B)).isEqualTo(8);
+        assertThat(seen.seenBoot(B)).isNull();
+        listed(7);
+        assertThat(seen.seenBoot(B)).isEqualTo(7);
+        silent.add(B);
+        assertThat(seen.seenBoot(B)).as("anybody can claim that it still runs").isNull();
+        silent.clear();
         members.clear();
         assertThat(seen.seenBoot(B)).isNull();
     }
@@ -99,7 +104,5 @@ class SeenProcessesTest {
                 Map.of(B, new InetSocketAddress("127.0.0.1", FreePorts.choose(1).get(0))));
         LinkProbe.breakConnection(link);
         await().until(() -> seen.seenBoot(B) == null);
-        listed(8);
-        assertThat(seen.seenBoot(B)).as("the next process").isEqualTo(8);
     }
 }

@@ -212,6 +212,11 @@ final class SimulatedDeadLetters {
         }
 
         @Override
+        public boolean isDeleted() {
+            return false;
+        }
+
+        @Override
         public QueueName name() {
             return TARGET;
         }

@@ -3,6 +3,8 @@ package io.leveret.model.control;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to the control API of one node.
@@ -12,6 +14,7 @@ import java.util.Map;
  * @param body JSON, or empty
  * @param user whose permissions apply; empty for all permissions
  * @param timeout how long to wait for the response
+ * @param tls null for plain HTTP; {@link SignedClient} decides
  */
 public record ControlRequest(
         String address,
@@ -20,17 +23,27 @@ public record ControlRequest(
         byte[] body,
         String user,
         Map<String, String> headers,
-        Duration timeout) {
+        Duration timeout,
+        @Nullable SSLContext tls) {
+
     /** A request with all permissions and no headers of its own. */
     public static ControlRequest of(String address, String method, String target, byte[] body, Duration timeout) {
-        return new ControlRequest(address, method, target, body, "", Map.of(), timeout);
+        return new ControlRequest(address, method, target, body, "", Map.of(), timeout, null);
+    }
+
+    public ControlRequest by(String other) {
+        return new ControlRequest(address, method, target, body, other, headers, timeout, tls);
     }
 
     public ControlRequest withHeaders(Map<String, String> others) {
-        return new ControlRequest(address, method, target, body, user, others, timeout);
+        return new ControlRequest(address, method, target, body, user, others, timeout, tls);
+    }
+
+    ControlRequest over(@Nullable SSLContext context) {
+        return new ControlRequest(address, method, target, body, user, headers, timeout, context);
     }
 
     public URI uri() {
-        return URI.create("http://" + address + target);
+        return URI.create((tls == null ? "http://" : "https://") + address + target);
     }
 }

@@ -98,6 +98,17 @@ public final class ControlSignature {
                 sign(request, digest).getBytes(StandardCharsets.US_ASCII), signature.getBytes(StandardCharsets.UTF_8));
     }
 
+    /**
+     * Says that a certificate is a node's own.
+     *
+     * @param nonce of the request that is answered, so that a recorded answer is worthless
+     * @param certificate in DER
+     */
+    public String vouch(String nonce, byte[] certificate) {
+        String text = String.join("\n", "leveret-certificate-1", nonce, digest(certificate));
+        return base64(hmac(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
     private byte[] hmac(byte[] text) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);

@@ -1,5 +1,7 @@
 package io.leveret.model.control;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.QueueView;
 import java.util.List;
 
@@ -11,6 +13,11 @@ import java.util.List;
  * @param names the names of all, sorted
  */
 public record QueueGroup(QueueView example, List<String> names) {
+    @JsonIgnore
+    public boolean isInternal() {
+        return QueueKind.of(example.name()).isInternal();
+    }
+
     public int size() {
         return names.size();
     }

@@ -2,25 +2,44 @@ package io.leveret.model.control;
 
 import io.leveret.model.PercentEncoding;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client of the control API, for nodes, the admin and the CLI. It signs each request ({@link ControlSignature}), and
- * sends it once more if the node has restarted or is new to this client ({@link Receivers}).
+ * sends it once more if the node has restarted ({@link Receivers}). It first greets a node with an empty request, whose
+ * refusal has the node's name and says whether it speaks TLS.
  *
- * <p>Any thread. Bound: one name for each address.
+ * <p>Any thread. Bound: one entry for each address.
  */
 public final class SignedClient {
     private static final int NONCE_BYTES = 18;
+    private static final int UNSIGNED = 401;
 
     private final ControlSignature signature;
     private final LongSupplier epochMillis;
     private final Consumer<byte[]> randomBytes;
-    private final Receivers receivers = new Receivers();
+    private final boolean isTlsRequired;
+    private final Map<String, Node> nodes = new ConcurrentHashMap<>();
+    private @Nullable SSLContext tls;
+
+    /** @param vouchers for its certificates, made with this nonce; empty if it speaks no TLS */
+    private record Node(String name, String nonce, List<String> vouchers) {
+        static final Node UNKNOWN = new Node("", "", List.of());
+    }
+
+    private record Exchange(String nonce, ControlResponse response) {}
 
     /** Sends a request as it is, and waits for the response. */
     @FunctionalInterface
@@ -34,39 +53,113 @@ public final class SignedClient {
         CompletableFuture<ControlResponse> sendAsync(ControlRequest request);
     }
 
-    /** @param randomBytes fills an array with bytes that nobody can guess */
-    public SignedClient(ControlSignature signature, LongSupplier epochMillis, Consumer<byte[]> randomBytes) {
+    /**
+     * @param randomBytes fills an array with bytes that nobody can guess
+     * @param isTlsRequired otherwise somebody who can change the answer to a greeting can keep TLS off
+     */
+    public SignedClient(
+            ControlSignature signature, LongSupplier epochMillis, Consumer<byte[]> randomBytes, boolean isTlsRequired) {
         this.signature = signature;
         this.epochMillis = epochMillis;
         this.randomBytes = randomBytes;
+        this.isTlsRequired = isTlsRequired;
     }
 
     public ControlResponse send(ControlRequest request, Transport transport) throws IOException {
-        ControlResponse response = transport.send(signed(request));
-        return isMisdirected(request, response) ? transport.send(signed(request)) : response;
+        try {
+            return sendAsync(request, each -> sent(each, transport)).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    private static CompletableFuture<ControlResponse> sent(ControlRequest request, Transport transport) {
+        try {
+            return CompletableFuture.completedFuture(transport.send(request));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     public CompletableFuture<ControlResponse> sendAsync(ControlRequest request, AsyncTransport transport) {
-        return transport
-                .sendAsync(signed(request))
-                .thenCompose(response -> isMisdirected(request, response)
-                        ? transport.sendAsync(signed(request))
-                        : CompletableFuture.completedFuture(response));
+        Node known = nodes.get(request.address());
+        if (known == null) {
+            return greetAndSend(request, transport);
+        }
+        // The node has another certificate now, or none. Nothing is sent before the handshake has succeeded.
+        return sendTo(known, request, transport)
+                .exceptionallyCompose(failure -> failure.getCause() instanceof SSLHandshakeException
+                        ? greetAndSend(request, transport)
+                        : CompletableFuture.failedFuture(failure));
     }
 
-    private boolean isMisdirected(ControlRequest request, ControlResponse response) {
-        return receivers.isMisdirected(request.address(), response.status(), response.header(Receivers.HEADER));
+    private CompletableFuture<ControlResponse> greetAndSend(ControlRequest request, AsyncTransport transport) {
+        ControlRequest greeting =
+                ControlRequest.of(request.address(), "GET", "/control/greeting", new byte[0], request.timeout());
+        return exchange(Node.UNKNOWN, greeting, transport)
+                .thenCompose(greeted -> greeted.response().status() == UNSIGNED
+                        ? CompletableFuture.completedFuture(greeted.response())
+                        : sendTo(learn(request.address(), greeted), request, transport));
     }
 
-    private ControlRequest signed(ControlRequest request) {
+    private CompletableFuture<ControlResponse> sendTo(Node node, ControlRequest request, AsyncTransport transport) {
+        return exchange(node, request, transport)
+                .thenCompose(first -> first.response().status() == Receivers.MISDIRECTED
+                                && first.response().header(Receivers.HEADER) != null
+                        ? exchange(learn(request.address(), first), request, transport)
+                        : CompletableFuture.completedFuture(first))
+                .thenApply(Exchange::response);
+    }
+
+    private Node learn(String address, Exchange refused) {
+        String vouchers = refused.response().header(Receivers.TLS_HEADER);
+        if (vouchers == null && isTlsRequired) {
+            nodes.remove(address);
+            throw new CompletionException(new PlainNodeException(address));
+        }
+        Node node = new Node(
+                Objects.requireNonNullElse(refused.response().header(Receivers.HEADER), ""),
+                refused.nonce(),
+                vouchers == null ? List.of() : List.of(vouchers.split(",")));
+        nodes.put(address, node);
+        return node;
+    }
+
+    private CompletableFuture<Exchange> exchange(Node node, ControlRequest request, AsyncTransport transport) {
         byte[] random = new byte[NONCE_BYTES];
         randomBytes.accept(random);
+        String nonce =
+                node.name() + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        return transport
+                .sendAsync(signed(request, nonce).over(node.vouchers().isEmpty() ? null : tls()))
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        // It may come back with other settings.
+                        nodes.remove(request.address(), node);
+                    }
+                })
+                .thenApply(response -> new Exchange(nonce, response));
+    }
+
+    /** Made on demand, because it would slow each start of the CLI down. */
+    private synchronized SSLContext tls() {
+        if (tls == null) {
+            tls = VouchedCertificates.context(certificate -> nodes.values().stream()
+                    .anyMatch(each -> each.vouchers().contains(signature.vouch(each.nonce(), certificate))));
+        }
+        return tls;
+    }
+
+    private ControlRequest signed(ControlRequest request, String nonce) {
         ControlSignature.Request signed = new ControlSignature.Request(
                 request.method(),
                 request.target(),
                 PercentEncoding.encode(request.user()),
                 Long.toString(epochMillis.getAsLong()),
-                receivers.nonce(request.address(), random));
+                nonce);
         String digest = ControlSignature.digest(request.body());
         Map<String, String> headers = new LinkedHashMap<>(request.headers());
         headers.put("Content-Type", "application/json");

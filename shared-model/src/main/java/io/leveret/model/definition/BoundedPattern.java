@@ -1,5 +1,6 @@
 package io.leveret.model.definition;
 
+import io.leveret.model.ShortString;
 import io.leveret.model.definition.PatternStructure.RefusedException;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code java.util.regex} matches it, since it is fast for the expressions that people write, and has nearly all of
  * PCRE. It tries one match after the other, which takes for ever for an expression such as {@code (a+)+b}. So it may only
  * read a number of characters for a name. After that, RE2 decides, whose time grows with the length of the name. RE2 has
- * no look-around and no back-references: an expression with these does not match when the bound is reached.
+ * no look-around and no back-references: an expression with these is undecided when the bound is reached, and counts as
+ * not matching.
  */
 public final class BoundedPattern {
     private static final int CHARACTERS_MAX = 4096;
@@ -24,43 +26,67 @@ public final class BoundedPattern {
     /** Steps that it may take for a name. It has no hook to count them, so this bounds the characters, too. */
     private static final int STEPS_MAX = 2_000_000;
 
+    /** The usual stack of 1 MiB holds more than this of the engine's calls, even before they are compiled. */
+    private static final int FRAMES_MAX = 7_000;
+
+    private static final Optional<Boolean> FOUND = Optional.of(true);
+    private static final Optional<Boolean> ABSENT = Optional.of(false);
+
+    private final String expression;
     private final Pattern pattern;
     private final int readsMax;
-    private final com.google.re2j.@Nullable Pattern linear;
 
-    private BoundedPattern(Pattern pattern, int readsMax, com.google.re2j.@Nullable Pattern linear) {
-        this.pattern = pattern;
-        this.readsMax = readsMax;
-        this.linear = linear;
+    /** Null before its first use, which few expressions ever have. */
+    private volatile @Nullable LinearPattern linear;
+
+    private BoundedPattern(String expression, PatternStructure structure) {
+        this.expression = expression;
+        this.pattern = Pattern.compile(structure.forJava(), Pattern.UNIX_LINES);
+        this.readsMax = Math.min(READS_MAX, STEPS_MAX / structure.idleSteps());
     }
 
     /** @throws IllegalArgumentException when the expression is not valid, or could take too long */
+    @SuppressWarnings("IllegalCatch") // the parser of the JDK fails with other exceptions, too
     public static BoundedPattern compile(String expression) {
         if (expression.length() > CHARACTERS_MAX) {
             throw new RefusedException("longer than " + CHARACTERS_MAX + " characters");
         }
-        PatternStructure structure = new PatternStructure(expression);
-        return new BoundedPattern(
-                Pattern.compile(structure.forJava(), Pattern.UNIX_LINES),
-                Math.min(READS_MAX, STEPS_MAX / structure.idleSteps()),
-                linear(expression));
-    }
-
-    private static com.google.re2j.@Nullable Pattern linear(String expression) {
         try {
-            return com.google.re2j.Pattern.compile(expression);
-        } catch (com.google.re2j.PatternSyntaxException e) {
-            return null; // with look-around, a back-reference or another part of PCRE that RE2 does not have
+            return new BoundedPattern(expression, new PatternStructure(expression));
+        } catch (RefusedException | PatternSyntaxException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new RefusedException("regular expression cannot be compiled");
         }
     }
 
-    /** Whether the expression matches a part of the text within the bound. */
+    /** Whether the expression matches a part of the text within the bound. Never throws. */
     public boolean isIn(String text) {
+        return search(text).orElse(false);
+    }
+
+    /** The same, but empty when neither engine can tell within its bound. */
+    @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that it has compiled
+    public Optional<Boolean> search(String text) {
         try {
-            return pattern.matcher(new CountedText(text, readsMax)).find();
-        } catch (CountedText.TooManyReadsException | StackOverflowError e) {
-            return linear != null && linear.matcher(text).find();
+            return pattern.matcher(new CountedText(text, readsMax)).find() ? FOUND : ABSENT;
+        } catch (RuntimeException | StackOverflowError e) {
+            return linear().isIn(text);
         }
+    }
+
+    /** Whether {@link #search} may be empty for some text. */
+    public boolean mayBeUndecided() {
+        return linear().isIn("").isEmpty();
+    }
+
+    private LinearPattern linear() {
+        LinearPattern known = linear;
+        if (known == null) {
+            known = new LinearPattern(expression);
+            linear = known;
+        }
+        return known;
     }
 
     /** The error in an expression, or nothing. */
@@ -73,6 +99,16 @@ public final class BoundedPattern {
         } catch (PatternSyntaxException e) {
             return Optional.of(faultOf(expression, e));
         }
+    }
+
+    /**
+     * The error in a valid expression whose search in a name might overflow the stack. Whether it does differs between
+     * nodes, and so would the result.
+     */
+    static Optional<Fault> depthFault(String expression) {
+        return new PatternStructure(expression).frames(ShortString.BYTES_MAX) > FRAMES_MAX
+                ? Optional.of(new Fault("a repeated group is too complex", 0))
+                : Optional.empty();
     }
 
     private static Fault faultOf(String expression, PatternSyntaxException e) {

@@ -2,6 +2,7 @@ package io.leveret.model.definition;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,4 +16,22 @@ public record ParameterDefinition(
         String component,
         String name,
         Object value,
-        @Nullable UserName creator) {}
+        @Nullable UserName creator) {
+
+    /** The same parameter with another creator. */
+    public ParameterDefinition by(@Nullable UserName user) {
+        return new ParameterDefinition(vhost, component, name, value, user);
+    }
+
+    /** Whether the tag policymaker is not enough to change such a parameter. */
+    public static boolean isForAdministrators(String component, Object value) {
+        return component.equals("vhost-limits") || isStandbyLink(component, value);
+    }
+
+    /** Whether it is the shovel of a passive cluster, whose URIs have the password of an administrator. */
+    public static boolean isStandbyLink(String component, Object value) {
+        return component.equals("shovel")
+                && value instanceof Map<?, ?> shovel
+                && QueueKind.STANDBY_NAME.equals(shovel.get("src-queue"));
+    }
+}

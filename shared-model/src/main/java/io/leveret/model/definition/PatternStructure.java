@@ -25,6 +25,9 @@ final class PatternStructure {
     /** Engines call themselves for each level. */
     private static final int DEPTH_MAX = 25;
 
+    /** A call for the start of a group, one for its end, and two for a choice in it. */
+    private static final int GROUP_FRAMES = 4;
+
     private static final int UNBOUNDED = -1;
     private static final int DIGITS_MAX = 8;
 
@@ -45,6 +48,9 @@ final class PatternStructure {
     private int at;
     private int depth;
     private boolean isInLookBehind;
+
+    /** The most frames that one round of a repeated group leaves on the stack. */
+    private long roundFrames;
 
     /** @throws RefusedException when the expression is too large, or nested too deeply */
     PatternStructure(String expression) {
@@ -69,6 +75,11 @@ final class PatternStructure {
         return (int) Math.max(1, whole.idleSteps);
     }
 
+    /** About how deep the calls of {@code java.util.regex} can nest for a text of this length. */
+    long frames(int length) {
+        return whole.frames + length * (roundFrames + 1);
+    }
+
     /** The expression with character classes as {@code java.util.regex} writes them. */
     String forJava() {
         return java.toString();
@@ -78,11 +89,12 @@ final class PatternStructure {
      * A part of the expression.
      *
      * @param ways in how many ways a match can go through this part, or through its rest, without reading a character
+     * @param frames the calls that one pass leaves on the stack, without those that read a character
      */
-    private record Part(long size, boolean canBeEmpty, long ways, long idleSteps) {
-        static final Part NOTHING = new Part(0, true, 1, 0);
-        static final Part CHARACTER = new Part(1, false, 1, 1);
-        static final Part POSITION = new Part(1, true, 1, 1);
+    private record Part(long size, boolean canBeEmpty, long ways, long idleSteps, long frames) {
+        static final Part NOTHING = new Part(0, true, 1, 0, 0);
+        static final Part CHARACTER = new Part(1, false, 1, 1, 0);
+        static final Part POSITION = new Part(1, true, 1, 1, 1);
 
         Part {
             if (size > SIZE_MAX || ways > IDLE_STEPS_MAX || idleSteps > IDLE_STEPS_MAX) {
@@ -95,7 +107,8 @@ final class PatternStructure {
             long steps = canBeEmpty || next.canBeEmpty
                     ? idleSteps + ways * next.idleSteps
                     : Math.max(idleSteps, next.idleSteps);
-            return new Part(size + next.size, canBeEmpty && next.canBeEmpty, ways * next.ways, steps);
+            return new Part(
+                    size + next.size, canBeEmpty && next.canBeEmpty, ways * next.ways, steps, frames + next.frames);
         }
 
         Part or(Part other) {
@@ -103,7 +116,8 @@ final class PatternStructure {
                     size + other.size + 1,
                     canBeEmpty || other.canBeEmpty,
                     canBeEmpty && other.canBeEmpty ? ways + other.ways : Math.max(ways, other.ways),
-                    idleSteps + other.idleSteps + 1);
+                    idleSteps + other.idleSteps + 1,
+                    Math.max(frames, other.frames));
         }
 
         Part repeated(int least, int most) {
@@ -118,7 +132,11 @@ final class PatternStructure {
                 through += waysOfRound;
             }
             return new Part(
-                    all, canBeEmpty || least == 0, canBeEmpty ? through + 1 : ways, (through + 1) * (idleSteps + 1));
+                    all,
+                    canBeEmpty || least == 0,
+                    canBeEmpty ? through + 1 : ways,
+                    (through + 1) * (idleSteps + 1),
+                    (frames + 2) * rounds);
         }
     }
 
@@ -183,7 +201,7 @@ final class PatternStructure {
         if (isAt('*') || isAt('+') || isAt('?')) {
             char sign = text.charAt(at);
             copy(1);
-            return element.repeated(sign == '+' ? 1 : 0, sign == '?' ? 1 : UNBOUNDED);
+            return repeat(element, sign == '+' ? 1 : 0, sign == '?' ? 1 : UNBOUNDED);
         }
         Matcher count = COUNT.matcher(text).region(at, text.length());
         if (!count.lookingAt()) {
@@ -192,9 +210,16 @@ final class PatternStructure {
         copy(count.end() - at);
         int least = number(count.group(1));
         if (count.group(2) == null) {
-            return element.repeated(least, least);
+            return repeat(element, least, least);
         }
-        return element.repeated(least, count.group(3).isEmpty() ? UNBOUNDED : number(count.group(3)));
+        return repeat(element, least, count.group(3).isEmpty() ? UNBOUNDED : number(count.group(3)));
+    }
+
+    private Part repeat(Part element, int least, int most) {
+        if (most == UNBOUNDED || most > 1) {
+            roundFrames = Math.max(roundFrames, element.frames);
+        }
+        return element.repeated(least, most);
     }
 
     private static int number(String digits) {
@@ -232,7 +257,12 @@ final class PatternStructure {
         if (isAt(')')) {
             copy(1);
         }
-        return new Part(inside.size + 1, isLookAround || inside.canBeEmpty, inside.ways, inside.idleSteps + 1);
+        return new Part(
+                inside.size + 1,
+                isLookAround || inside.canBeEmpty,
+                inside.ways,
+                inside.idleSteps + 1,
+                inside.frames + GROUP_FRAMES);
     }
 
     private Part escape() {
@@ -241,7 +271,7 @@ final class PatternStructure {
             int end = text.indexOf("\\E", at);
             int length = (end < 0 ? text.length() : end) - at;
             copy(end < 0 ? length : length + 2);
-            return new Part(length, length == 2, 1, 1);
+            return new Part(length, length == 2, 1, 1, 0);
         }
         Matcher longer = LONG_ESCAPE.matcher(text).region(at, text.length());
         copy(longer.lookingAt() ? longer.end() - at : Math.min(2, text.length() - at));

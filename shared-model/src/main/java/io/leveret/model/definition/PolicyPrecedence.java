@@ -44,8 +44,12 @@ public final class PolicyPrecedence {
     /** Merges the definitions of a policy and an operator policy. The result is sorted by key. */
     public static Map<String, Object> merge(Map<String, Object> policy, Map<String, Object> operatorPolicy) {
         Map<String, Object> merged = new TreeMap<>(policy);
-        operatorPolicy.forEach((key, value) ->
-                merged.merge(key, value, (user, operator) -> isUserKept(key, user, operator) ? user : operator));
+        operatorPolicy.forEach((key, operator) -> {
+            Object user = merged.get(key);
+            if (user == null || !isUserKept(key, user, operator)) {
+                merged.put(key, operator);
+            }
+        });
         if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKeys.HA_MODE))) {
             merged.remove(PolicyKeys.HA_PARAMS); // they belong to the mode that has lost
         }

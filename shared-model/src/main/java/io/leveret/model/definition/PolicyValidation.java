@@ -32,12 +32,12 @@ public final class PolicyValidation {
 
     /** The first error of a policy, or nothing when it is valid. */
     public static Optional<String> check(PolicyDefinition policy) {
-        return checkPattern(policy.pattern()).or(() -> checkDefinition(policy.definition()));
+        return checkPolicyPattern(policy.pattern()).or(() -> checkDefinition(policy.definition()));
     }
 
     /** The first error of an operator policy, or nothing when it is valid. */
     public static Optional<String> checkOperator(PolicyDefinition policy) {
-        return checkPattern(policy.pattern()).or(() -> checkOperatorDefinition(policy.definition()));
+        return checkPolicyPattern(policy.pattern()).or(() -> checkOperatorDefinition(policy.definition()));
     }
 
     /** The text of an error in the HTTP API and on the command line. */
@@ -57,12 +57,19 @@ public final class PolicyValidation {
         if (pattern.length() > PATTERN_CHARACTERS_MAX) {
             return Optional.of(PATTERN_FAULT + "longer than " + PATTERN_CHARACTERS_MAX + " characters");
         }
-        return BoundedPattern.fault(pattern).map(fault -> {
-            String what = "{\"" + fault.what() + "\",";
-            String where = fault.index() + "}";
-            boolean fits = PATTERN_FAULT.length() + what.length() + where.length() <= LINE_WIDTH;
-            return PATTERN_FAULT + what + (fits ? "" : "\n" + " ".repeat(PATTERN_FAULT.length() + 1)) + where;
-        });
+        return BoundedPattern.fault(pattern).map(PolicyValidation::text);
+    }
+
+    /** The error of a new policy's pattern, or nothing. It decides about failovers, so all nodes must match it alike. */
+    public static Optional<String> checkPolicyPattern(String pattern) {
+        return checkPattern(pattern).or(() -> BoundedPattern.depthFault(pattern).map(PolicyValidation::text));
+    }
+
+    private static String text(BoundedPattern.Fault fault) {
+        String what = "{\"" + fault.what() + "\",";
+        String where = fault.index() + "}";
+        boolean fits = PATTERN_FAULT.length() + what.length() + where.length() <= LINE_WIDTH;
+        return PATTERN_FAULT + what + (fits ? "" : "\n" + " ".repeat(PATTERN_FAULT.length() + 1)) + where;
     }
 
     /** The first error of a policy's definition, or nothing. */

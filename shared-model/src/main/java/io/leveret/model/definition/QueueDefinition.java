@@ -11,6 +11,10 @@ import java.util.Map;
  */
 public record QueueDefinition(
         QueueName name, boolean isDurable, boolean isExclusive, boolean isAutoDelete, Map<String, Object> arguments) {
+    public QueueKind kind() {
+        return QueueKind.of(name);
+    }
+
     /** Whether it was declared with {@code x-queue-type: quorum}. */
     public boolean isQuorum() {
         return "quorum".equals(arguments.get("x-queue-type"));

@@ -8,6 +8,9 @@ import java.util.List;
  * cannot log in with a password.
  */
 public record UserDefinition(UserName name, String passwordHash, String hashingAlgorithm, List<String> tags) {
+    /** The tag that allows all management. */
+    public static final String ADMINISTRATOR = "administrator";
+
     @Override
     public String toString() {
         return "UserDefinition[" + name + ", tags=" + tags + "]";

@@ -33,8 +33,11 @@ import org.jspecify.annotations.Nullable;
  * pattern.
  */
 public final class LenientJson {
-    /** How many objects and lists may be inside each other; a field table of AMQP has the same limit. */
-    public static final int DEPTH_MAX = 64;
+    /**
+     * How many objects and lists may be inside each other. The arguments of a queue are the fourth level of a definitions
+     * file, and AMQP allows 64 further ones in them.
+     */
+    public static final int DEPTH_MAX = 68;
 
     /** In characters. The time to read a number grows with the square of its length. */
     private static final int NUMBER_LENGTH_MAX = 1000;

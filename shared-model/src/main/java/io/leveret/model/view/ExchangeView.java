@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * An exchange. {@code policy} is absent when none matches.
  *
  * @param incoming the channels that publish to it; only in the answer for a single exchange
+ * @param messagesDelayed how many messages wait for their time; only of a delayed-message exchange, if that is known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ExchangeView(
@@ -23,7 +24,8 @@ public record ExchangeView(
         @JsonProperty("user_who_performed_action") @Nullable String declaredBy,
         @Nullable String policy,
         @JsonProperty("message_stats") @Nullable MessageStats messageStats,
-        @Nullable List<Incoming> incoming)
+        @Nullable List<Incoming> incoming,
+        @JsonProperty("messages_delayed") @Nullable Long messagesDelayed)
         implements Named {
 
     /** The counters of one channel's publishes to the exchange. */

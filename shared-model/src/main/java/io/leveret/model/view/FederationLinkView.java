@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param id 8 hexadecimal digits
  * @param status {@code starting}, {@code running}, or {@code error} after a failure
  * @param error why it does not run
- * @param uri without a password
+ * @param uri without a password; empty when the link cannot be planned
  * @param timestamp when the status began, in UTC
  * @param isIdle Leveret's addition: no consumer of the queue waits for messages, so the link takes none
  * @param moved Leveret's addition: the messages that this node has moved

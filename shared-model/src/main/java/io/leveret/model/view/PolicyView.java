@@ -1,14 +1,26 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A policy, or an operator policy. */
+/**
+ * A policy, or an operator policy.
+ *
+ * @param error Leveret's addition: why it does not apply where it should; absent when nothing is wrong
+ */
 public record PolicyView(
         String vhost,
         String name,
         String pattern,
         @JsonProperty("apply-to") String applyTo,
         Map<String, Object> definition,
-        int priority)
-        implements Named {}
+        int priority,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error)
+        implements Named {
+    public PolicyView(
+            String vhost, String name, String pattern, String applyTo, Map<String, Object> definition, int priority) {
+        this(vhost, name, pattern, applyTo, definition, priority, null);
+    }
+}

@@ -14,16 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class SignedClientTest {
     private static final ControlSignature SIGNATURE = new ControlSignature("secret");
-    private static final ControlRequest REQUEST = new ControlRequest(
-            "node:15681",
-            "PUT",
-            "/control/vhosts/a",
-            "{}".getBytes(UTF_8),
-            "jo ä",
-            Map.of("X-Reason", "why"),
-            Duration.ofSeconds(1));
+    private static final ControlRequest REQUEST = ControlRequest.of(
+                    "node:15681", "PUT", "/control/vhosts/a", "{}".getBytes(UTF_8), Duration.ofSeconds(1))
+            .by("jo ä")
+            .withHeaders(Map.of("X-Reason", "why"));
 
-    private final SignedClient client = new SignedClient(SIGNATURE, () -> 1234, new Random(1)::nextBytes);
+    private final SignedClient client = new SignedClient(SIGNATURE, () -> 1234, new Random(1)::nextBytes, false);
     private final List<Map<String, String>> sent = new ArrayList<>();
 
     private ControlResponse node(String name, ControlRequest request) {
@@ -48,7 +44,7 @@ class SignedClientTest {
     }
 
     @Test
-    void onlyTheFirstRequestToAProcessIsSentTwice() throws IOException {
+    void aNodeIsGreetedOnceAndARequestToItsNextProcessIsSentTwice() throws IOException {
         for (String process : List.of("a", "a", "restarted")) {
             assertThat(client.send(REQUEST, request -> node(process, request)).status())
                     .isEqualTo(204);
@@ -60,7 +56,7 @@ class SignedClientTest {
     }
 
     @Test
-    void eachOfSeveralFirstRequestsIsSentAgain() {
+    void eachOfSeveralFirstRequestsFollowsAGreeting() {
         CompletableFuture<Void> network = new CompletableFuture<>();
         SignedClient.AsyncTransport slow = request -> network.thenApply(open -> node("a", request));
         List<CompletableFuture<ControlResponse>> responses =
@@ -76,7 +72,7 @@ class SignedClientTest {
         assertThat(client.send(REQUEST, request -> node("process" + sent.size(), request))
                         .status())
                 .isEqualTo(Receivers.MISDIRECTED);
-        assertThat(sent).hasSize(2);
+        assertThat(sent).hasSize(3);
     }
 
     @Test
@@ -85,6 +81,6 @@ class SignedClientTest {
             sent.add(request.headers());
             return new ControlResponse(request.uri(), Receivers.MISDIRECTED, name -> null, new byte[0]);
         });
-        assertThat(sent).hasSize(1);
+        assertThat(sent).hasSize(2);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,72 @@ class BoundedPatternTest {
         assertThat(BoundedPattern.compile("^(a|a)*$|b$").isIn(name)).isTrue();
         // With look-around nothing is left to decide: it does not match.
         assertThat(BoundedPattern.compile("^(a+)+(?!b)$|b$").isIn(name)).isFalse();
+    }
+
+    @Test
+    void lettersThatRe2CannotFoldHoldNoThread() {
+        for (String letter : List.of(
+                "\u1c80",
+                "\\x{1C88}",
+                "\\Q\u1c84\\E",
+                "[\\x{100}-\\x{ffff}]",
+                "[b-\uffff]",
+                "[]-\u2000]",
+                "[[:^alpha:]\u1000-\u2000]")) {
+            assertThat(BoundedPattern.compile("(?i)^(a+)+$|" + letter).isIn("a".repeat(200) + "!"))
+                    .isFalse();
+        }
+        assertThat(BoundedPattern.compile("(?i)\u1c80").isIn("x\u1c80")).isTrue();
+        // RE2 still decides for all other letters, and for these in the name.
+        for (String letter : List.of("\u0432", "x-日本", "[一-龥]", "[\\x00-\\x{10ffff}]x", "\\pLx")) {
+            assertThat(BoundedPattern.compile("(?i)^(a+)+$|!$|" + letter).search("a".repeat(200) + "\u1c80!"))
+                    .as(letter)
+                    .contains(true);
+        }
+    }
+
+    @Test
+    void anExceptionOfTheEngineStaysInside() {
+        // The JDK reads beyond the name when it compares characters of two units without regard to case.
+        BoundedPattern doubled = BoundedPattern.compile("(?i)(.)\\1");
+        assertThat(doubled.search("🐇🐇")).isNotEqualTo(Optional.of(false));
+        assertThat(doubled.search("aA")).contains(true);
+    }
+
+    @Test
+    void aNewPolicyIsRefusedIfItsSearchMightOverflowTheStack() {
+        String deep = "^(?:a" + "()".repeat(100) + "|b)*(?!x)$";
+        assertThat(PolicyValidation.checkPolicyPattern(deep).orElseThrow()).contains("too complex");
+        assertThat(PolicyValidation.checkPattern(deep))
+                .as("stored ones stay in use")
+                .isEmpty();
+        assertThat(IN_USE)
+                .allMatch(each -> PolicyValidation.checkPolicyPattern(each).isEmpty());
+        assertThat(List.of("^((?!retry).)*$", "^(?!amq\\.)([a-z]+(-[a-z0-9]+)*\\.)+(eu|us)(\\.(dead|retry))?$"))
+                .allMatch(each -> PolicyValidation.checkPolicyPattern(each).isEmpty());
+    }
+
+    @Test
+    void anyTextIsRefusedOrSearchedWithoutAnException() {
+        String[] pieces =
+                ("a b . ^ $ | ( ) ) (?: (?i) (?i: (?-i) (?iu) (?U) (?s) (?= (?! (?<= (?<! (?> (?<n> (?P<n> * + ? {2}"
+                                + " {0,3} {0} {g} { } [ [^ ] ] - && [:alpha:] [:^word:] \\ \\b \\B \\X \\R \\G \\Z \\1 \\2 \\k<n> \\Q \\E"
+                                + " \\pL \\P{Lu} \\p{ \\N{DOG} \\c \\0 \\x \\x{1c80} \\x{10ffff} \\u1c81 \\w \\D \u1c80 \u2000 ß İ 🐇 \ud83d")
+                        .split(" ");
+        Random random = new Random(Long.getLong("fuzz.seed", 1));
+        for (int i = Integer.getInteger("fuzz.rounds", 10_000); i > 0; i--) {
+            StringBuilder written = new StringBuilder();
+            random.ints(1 + random.nextInt(8), 0, pieces.length).forEach(each -> written.append(pieces[each]));
+            String expression = written.toString();
+            if (PolicyValidation.checkPolicyPattern(expression).isEmpty()) {
+                BoundedPattern pattern = BoundedPattern.compile(expression);
+                LinearPattern linear = new LinearPattern(expression);
+                for (String name : List.of("", "a", "ab\r\n", "🐇🐇", "🐇\u1c80ß")) {
+                    pattern.isIn(name);
+                    linear.isIn(name);
+                }
+            }
+        }
     }
 
     /** A search that tries one match after the other would take longer than the universe for many of these. */

@@ -133,7 +133,7 @@ class LenientJsonTest {
         int max = LenientJson.DEPTH_MAX;
         assertThat(LenientJson.read("[".repeat(max) + "]".repeat(max))).isInstanceOf(List.class);
         assertThatThrownBy(() -> LenientJson.read("[".repeat(1_000_000)))
-                .hasMessage("line 1, column 65: objects and lists are nested more than 64 deep");
+                .hasMessage("line 1, column 69: objects and lists are nested more than 68 deep");
         assertThatThrownBy(() -> LenientJson.read("9".repeat(1_000_000)))
                 .hasMessage("line 1, column 1: a number of more than 1000 characters");
     }

@@ -106,7 +106,7 @@ class ViewsTest {
 
     private static JsonNode exchange(List<ExchangeView.Incoming> incoming) {
         return JSON.valueToTree(
-                new ExchangeView("x", "/", "direct", true, false, false, Map.of(), null, null, null, incoming));
+                new ExchangeView("x", "/", "direct", true, false, false, Map.of(), null, null, null, incoming, null));
     }
 
     private static void compare(

@@ -93,6 +93,9 @@ class ShovelIT {
         }
         assertThat(List.copyOf(arrived)).as("the first copy of each message").isSorted();
         assertThat(shovel().path("node").asString()).isNotEqualTo(Cluster.name(runner));
+        assertThat(cluster.ctl(runner % 3 + 1, "report").out())
+                .contains("\"amqp://guest:(hidden)@127.0.0.1:" + cluster.amqpPort(2) + "\"")
+                .doesNotContain("guest:guest");
         assertThat(cluster.api("DELETE", "/api/shovels/vhost/%2F/kept", "").status())
                 .isEqualTo(204);
     }

@@ -14,11 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes whose link and Raft use TLS. */
+/** Two nodes whose link, Raft and control API use TLS. */
 @Tag("ci")
 class TlsClusterIT {
     @Test
@@ -36,15 +37,18 @@ class TlsClusterIT {
                 .buildIssuedBy(authority);
         Map<String, String> settings = Map.of(
                 "LEVERET_TLS_CERTIFICATE",
-                        Files.writeString(files.resolve("node.pem"), node.getCertificatePathPEM())
-                                .toString(),
+                Files.writeString(files.resolve("node.pem"), node.getCertificatePathPEM())
+                        .toString(),
                 "LEVERET_TLS_KEY",
-                        Files.writeString(files.resolve("node.key"), node.getPrivateKeyPEM())
-                                .toString(),
+                Files.writeString(files.resolve("node.key"), node.getPrivateKeyPEM())
+                        .toString(),
                 "LEVERET_TLS_CA",
-                        Files.writeString(files.resolve("ca.pem"), authority.getCertificatePEM())
-                                .toString(),
-                "LEVERET_TLS_CLUSTER", "true");
+                Files.writeString(files.resolve("ca.pem"), authority.getCertificatePEM())
+                        .toString(),
+                "LEVERET_TLS_CLUSTER",
+                "true",
+                "LEVERET_REQUIRE_TLS",
+                "true");
         try (Cluster cluster = Cluster.start("tlscluster", 2, settings)) {
             cluster.policy("all", "^ha\\\\.", "{\"ha-mode\":\"all\"}");
             try (Connection one = cluster.connect(1);
@@ -60,6 +64,11 @@ class TlsClusterIT {
                 at2.waitForConfirmsOrDie(60_000);
                 assertThat(at1.queueDeclarePassive("ha.q").getMessageCount()).isEqualTo(100);
                 assertThat(at2.basicGet("ha.q", true).getBody()).hasSize(10_000);
+                // The CLI's request goes on to the other node.
+                Awaitility.await()
+                        .untilAsserted(() -> assertThat(cluster.ctl(2, "list_queues", "name", "messages")
+                                        .out())
+                                .contains("ha.q\t99"));
             }
         }
     }

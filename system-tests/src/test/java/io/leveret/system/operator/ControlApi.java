@@ -19,7 +19,7 @@ final class ControlApi {
 
     private final Cluster cluster;
     private final SignedClient client = new SignedClient(
-            new ControlSignature(Cluster.SECRET), System::currentTimeMillis, new SecureRandom()::nextBytes);
+            new ControlSignature(Cluster.SECRET), System::currentTimeMillis, new SecureRandom()::nextBytes, false);
     private final HttpTransport transport = new HttpTransport(Duration.ofSeconds(5));
 
     ControlApi(Cluster cluster) {

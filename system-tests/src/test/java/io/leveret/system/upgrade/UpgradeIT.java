@@ -64,6 +64,7 @@ class UpgradeIT {
     void nodesGoForthAndBackUnderLoadAndNothingIsLost() throws Exception {
         StoredState state = StoredState.in(cluster);
         Answers answers = new Answers(cluster);
+        BrokersOwnState own = new BrokersOwnState(cluster);
         List<String> formerFlags = flags(former, 1, "enabled");
         assertThat(formerFlags).contains("queue_backup");
         long start = System.nanoTime();
@@ -97,6 +98,7 @@ class UpgradeIT {
         expectKept();
         answers.expectKept();
         state.expectWhole();
+        own.expectConverted();
         System.out.printf(
                 "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
                 history.confirmed(), history.repeated(), kept.size());

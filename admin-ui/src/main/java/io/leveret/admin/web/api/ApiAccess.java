@@ -59,6 +59,7 @@ public class ApiAccess implements HandlerInterceptor {
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
         checkTags(user, method);
         checkVhost(user, method, request);
+        DryRun.refuseUnlessHonoured(request, method);
         return true;
     }
 

@@ -3,6 +3,7 @@ package io.leveret.admin.web.api;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
+import io.leveret.admin.security.BodyMemory;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.control.ApiError;
 import org.apache.tomcat.util.http.InvalidParameterException;
@@ -50,7 +51,16 @@ class ApiErrorHandler {
     }
 
     @ExceptionHandler
+    ResponseEntity<Object> noMemory(BodyMemory.RefusedException refused) {
+        String error = refused.status() == 413 ? "payload_too_large" : "unavailable";
+        return error(refused.status(), error, String.valueOf(refused.getMessage()));
+    }
+
+    @ExceptionHandler
     ResponseEntity<Object> unreadableForm(MultipartException unreadable) {
+        if (unreadable.getCause() instanceof BodyMemory.RefusedException refused) {
+            return noMemory(refused);
+        }
         if (unreadable instanceof MaxUploadSizeExceededException) {
             return error(413, "payload_too_large", "the file is too large");
         }

@@ -1,5 +1,6 @@
 package io.leveret.admin.web.api;
 
+import io.leveret.admin.security.BodyMemory;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
@@ -7,7 +8,9 @@ import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.Part;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -21,6 +24,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * uploaded as a file in a form.
  *
  * <p>Bound: a body has at most {@value #BODY_BYTES_MAX} bytes, and definitions have {@value #DEFINITIONS_BYTES_MAX}.
+ * Only handlers read bodies, so {@link ApiAccess} has checked the login before one takes {@link BodyMemory}.
  */
 public final class JsonRequests extends OncePerRequestFilter {
     static final int BODY_BYTES_MAX = 20 << 20;
@@ -30,8 +34,13 @@ public final class JsonRequests extends OncePerRequestFilter {
 
     private static final String MULTIPART = MediaType.MULTIPART_FORM_DATA_VALUE;
 
-    @Override
-    protected boolean shouldNotFilter(HttpServletRequest request) {
+    private final BodyMemory memory;
+
+    public JsonRequests(BodyMemory memory) {
+        this.memory = memory;
+    }
+
+    private static boolean isUpload(HttpServletRequest request) {
         String type = request.getContentType();
         return type != null
                 && type.regionMatches(true, 0, MULTIPART, 0, MULTIPART.length())
@@ -49,21 +58,52 @@ public final class JsonRequests extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        if (request.getContentLengthLong() > bytesMax(request)) {
-            response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
-            return;
+        boolean isUpload = isUpload(request);
+        if (!isUpload) {
+            // Once the stream is taken, Tomcat no longer reads the body as a form when somebody asks for a parameter.
+            request.getInputStream();
+            if (request.getContentLengthLong() > bytesMax(request)) {
+                response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
+                return;
+            }
         }
-        chain.doFilter(new JsonRequest(request), response);
+        try (BodyMemory.Share share = memory.share()) {
+            long announced = request.getContentLengthLong();
+            int bytesMax = announced < 0 ? (int) Math.min(bytesMax(request), memory.bodyBytesMax()) : bytesMax(request);
+            Runnable reserve = () -> share.take(announced < 0 ? bytesMax : Math.min(announced, bytesMax));
+            chain.doFilter(
+                    isUpload ? new Upload(request, reserve) : new JsonRequest(request, bytesMax, reserve), response);
+        }
+    }
+
+    private static final class Upload extends HttpServletRequestWrapper {
+        private final Runnable reserve;
+
+        Upload(HttpServletRequest request, Runnable reserve) {
+            super(request);
+            this.reserve = reserve;
+        }
+
+        @Override
+        public Collection<Part> getParts() throws IOException, ServletException {
+            reserve.run();
+            return super.getParts();
+        }
     }
 
     private static final class JsonRequest extends HttpServletRequestWrapper {
-        JsonRequest(HttpServletRequest request) {
+        private final int bytesMax;
+        private final Runnable reserve;
+
+        JsonRequest(HttpServletRequest request, int bytesMax, Runnable reserve) {
             super(request);
+            this.bytesMax = bytesMax;
+            this.reserve = reserve;
         }
 
         @Override
         public ServletInputStream getInputStream() throws IOException {
-            return new BoundedBody(super.getInputStream(), bytesMax(this));
+            return new BoundedBody(super.getInputStream(), bytesMax, reserve);
         }
 
         @Override
@@ -84,13 +124,15 @@ public final class JsonRequests extends OncePerRequestFilter {
         }
     }
 
-    /** A body whose length was not announced. */
+    /** Reserves memory when the body turns out to be large. Its length need not have been announced. */
     private static final class BoundedBody extends ServletInputStream {
         private final ServletInputStream body;
         private final int bytesMax;
+        private final Runnable reserve;
         private long bytes;
 
-        BoundedBody(ServletInputStream body, int bytesMax) {
+        BoundedBody(ServletInputStream body, int bytesMax, Runnable reserve) {
+            this.reserve = reserve;
             this.bytesMax = bytesMax;
             this.body = body;
         }
@@ -113,6 +155,9 @@ public final class JsonRequests extends OncePerRequestFilter {
             bytes += read;
             if (bytes > bytesMax) {
                 throw new IOException("the body has more than " + bytesMax + " bytes");
+            }
+            if (bytes > BodyMemory.SMALL_BYTES) {
+                reserve.run();
             }
         }
 

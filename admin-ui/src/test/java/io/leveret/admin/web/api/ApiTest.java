@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.model.control.PolicyPreview;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,6 +60,22 @@ class ApiTest extends AdminTest {
         } else {
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT, /api/policies/%2F/new?dry-run=true, 200",
+        "DELETE, /api/policies/%2F/ha-all?dry_run, 200",
+        "DELETE, /api/queues/%2F/plain/contents?dry-run=true, 400",
+        "PUT, /api/vhosts/new?dry-run=true, 400"
+    })
+    void aDryRunGivesAPreviewOrIsRefusedAndChangesNothing(String method, String path, int status) throws Exception {
+        PolicyPreview none = new PolicyPreview(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of());
+        NODE.on("GET /policies/%2F/ha-all/deletion", request -> FakeNode.json(200, none));
+        HttpResponse<String> answer = call(method, path, "guest:pw", POLICY);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+        assertThat(answer.body()).contains(status == 200 ? "\"mirrors_dropped\":" : "nothing was changed");
+        assertThat(NODE.changes()).allMatch(each -> each.target().equals("/policies/preview"));
     }
 
     @Test

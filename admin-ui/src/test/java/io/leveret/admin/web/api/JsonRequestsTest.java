@@ -3,8 +3,10 @@ package io.leveret.admin.web.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.admin.security.BodyMemory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -22,7 +24,7 @@ class JsonRequestsTest {
             }
         };
         request.setContent(new byte[bytes]);
-        new JsonRequests().doFilter(request, response, chain);
+        new JsonRequests(new BodyMemory(1L << 30, Duration.ZERO)).doFilter(request, response, chain);
         return chain.getRequest() == null
                 ? InputStream.nullInputStream()
                 : chain.getRequest().getInputStream();

@@ -6,9 +6,11 @@ import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.Usage;
 import io.leveret.node.broker.auth.Usage.Count;
 import io.leveret.node.broker.auth.UsageElsewhere;
+import io.leveret.node.broker.definitions.HeapEstimate;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,8 +21,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the limits for connections (of a vhost, of a user, of this node) and for channels (of a user, of this node).
- * Any thread.
+ * Enforces the limits for connections (of a vhost, of a user, of this node) and for channels (of a user, of this node),
+ * and the limit of the heap that connections, channels and consumers take together. Any thread.
  *
  * <pre>
  * pending ──(below the limits of the whole cluster)──► open ──► released
@@ -38,9 +40,16 @@ final class Admission {
     /** Has no common divisor with the spread, so that successive delays differ. */
     private static final int SPREAD_STEP = 17;
 
+    private static final int KIB = 1024;
+    // Rounded up from the table in BENCHMARKS.md.
+    private static final int CONNECTION_KIB = 6;
+    private static final int CHANNEL_KIB = 5;
+    private static final int CONSUMER_KIB = 2;
+
     private final ServerLimits limits;
     private final Permissions permissions;
     private final UsageElsewhere elsewhere;
+    private final String noHeap;
     /** Has no entries that are zero. */
     private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
     /** Varies the delays, so that competing requests do not ask again at the same time. */
@@ -52,6 +61,8 @@ final class Admission {
         this.permissions = permissions;
         this.elsewhere = elsewhere;
         this.spread = new AtomicInteger(seed);
+        this.noHeap = "the connections, channels and consumers of this node have reached their limit of "
+                + (limits.clientBytesMax() >> 20) + " MiB, half of its heap. Close some, or raise -Xmx";
     }
 
     /** A count that a limit may apply to. */
@@ -86,7 +97,17 @@ final class Admission {
     private record OnNode(String what) implements Key {}
 
     /** A limit for one permit, and the reason when it is reached. A negative limit is none. */
-    private record Claim(Key key, long max, String refusal) {}
+    private record Claim(Key key, int amount, long max, String refusal) {
+        Claim(Key key, long max, String refusal) {
+            this(key, 1, max, refusal);
+        }
+    }
+
+    /** @param table what the client has sent, and the node keeps */
+    private Claim heap(int kib, Map<String, ?> table) {
+        return new Claim(
+                new OnNode("heap"), kib + (int) (HeapEstimate.of(table) / KIB), limits.clientBytesMax() / KIB, noHeap);
+    }
 
     /** The counts of this node. */
     Usage usage(UserName user, VhostName vhost) {
@@ -98,10 +119,11 @@ final class Admission {
     }
 
     /** Requests a permit for a new connection. @param executor runs further attempts */
-    Permit connection(UserName user, VhostName vhost, SerialExecutor executor) {
+    Permit connection(UserName user, VhostName vhost, Map<String, ?> clientProperties, SerialExecutor executor) {
         long ofVhost = permissions.connectionsMax(vhost);
         long ofUser = permissions.connectionsMax(user);
         List<Claim> claims = List.of(
+                heap(CONNECTION_KIB, clientProperties),
                 new Claim(
                         new OnNode("connections"),
                         limits.connectionsMax(),
@@ -123,6 +145,7 @@ final class Admission {
     Permit channel(UserName user, VhostName vhost, SerialExecutor executor) {
         long ofUser = permissions.channelsMax(user);
         List<Claim> claims = List.of(
+                heap(CHANNEL_KIB, Map.of()),
                 new Claim(
                         new OnNode("channels"),
                         limits.channelsMax(),
@@ -136,15 +159,21 @@ final class Admission {
         return take(new Permit(user, vhost, executor, claims));
     }
 
+    /** Requests a permit for a new consumer. It asks no other node, so it is decided when this returns. */
+    Permit consumer(UserName user, VhostName vhost, Map<String, ?> arguments, SerialExecutor executor) {
+        return take(new Permit(user, vhost, executor, List.of(heap(CONSUMER_KIB, arguments))));
+    }
+
     private Permit take(Permit permit) {
-        permit.claims.forEach(claim -> add(claim.key(), 0, 1));
+        permit.claims.forEach(claim -> add(claim, 0, 1));
         permit.decide(1);
         return permit;
     }
 
-    private void add(Key key, int open, int pending) {
-        counts.compute(key, (same, before) -> {
-            Count after = (before == null ? Count.ZERO : before).plus(new Count(open, pending));
+    private void add(Claim claim, int open, int pending) {
+        Count more = new Count(open * claim.amount(), pending * claim.amount());
+        counts.compute(claim.key(), (same, before) -> {
+            Count after = (before == null ? Count.ZERO : before).plus(more);
             return after.equals(Count.ZERO) ? null : after;
         });
     }
@@ -155,7 +184,7 @@ final class Admission {
         RELEASED
     }
 
-    /** The permit for one connection or channel, from its request to its release. */
+    /** The permit for one connection, channel or consumer, from its request to its release. */
     final class Permit {
         private final UserName user;
         private final VhostName vhost;
@@ -181,7 +210,7 @@ final class Admission {
             State was = state.getAndSet(State.RELEASED);
             if (was != State.RELEASED) {
                 int open = was == State.OPEN ? -1 : 0;
-                claims.forEach(claim -> add(claim.key(), open, -1 - open));
+                claims.forEach(claim -> add(claim, open, -1 - open));
             }
         }
 
@@ -228,7 +257,7 @@ final class Admission {
 
         private void admit() {
             if (state.compareAndSet(State.PENDING, State.OPEN)) {
-                claims.forEach(claim -> add(claim.key(), 1, -1));
+                claims.forEach(claim -> add(claim, 1, -1));
                 decision.complete(null);
             }
         }

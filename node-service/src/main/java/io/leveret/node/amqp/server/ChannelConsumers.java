@@ -14,7 +14,6 @@ import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
     private final ConnectionContext context;
     private final ChannelCounters counters;
     private final UnackedDeliveries<DeliverySession> unacked = new UnackedDeliveries<>();
-    private final Map<String, ConsumerSession> consumers = new LinkedHashMap<>();
+    private final ConsumerTable consumers;
     private final Map<GetKey, GetSession> gets = new HashMap<>();
     private final DirectReplies replies;
     /** Counts the deliveries to consumers, not those of basic.get. */
@@ -58,9 +57,10 @@ final class ChannelConsumers implements ConsumerSession.Host {
         this.channel = channel;
         this.context = context;
         this.counters = counters;
+        consumers = new ConsumerTable(context);
         timeouts = new ChannelTimeouts(context, unacked);
         replies = new DirectReplies(this::deliverReply, context);
-        all = new ChannelPrefetch(context.executor(), consumers.values());
+        all = new ChannelPrefetch(context.executor(), consumers.all());
     }
 
     /** Direct reply-to on this channel. */
@@ -90,7 +90,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
             context.rights().readQueue(context.queue(name));
         }
         String tag = method.consumerTag().isEmpty() ? context.vhost().generateName("amq.ctag") : method.consumerTag();
-        if (consumers.containsKey(tag) || replies.isConsumer(tag)) {
+        if (consumers.get(tag) != null || replies.isConsumer(tag)) {
             throw AmqpException.connection(ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
         if (isReplies) {
@@ -126,7 +126,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
                 method.arguments());
         ConsumerSession session =
                 new ConsumerSession(this, context, channel.number(), queue, options, method.isNoAck());
-        consumers.put(tag, session);
+        consumers.add(session);
         channel.await(
                 queue.subscribe(session, options),
                 subscription -> {
@@ -141,7 +141,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
                     }
                 },
                 refusal -> {
-                    consumers.remove(tag, session);
+                    consumers.remove(session);
                     if (refusal instanceof SubscriptionRefusedException) {
                         String text = "queue " + queue.name() + " in exclusive use";
                         throw AmqpException.channel(ReplyCode.ACCESS_REFUSED, text);
@@ -152,8 +152,8 @@ final class ChannelConsumers implements ConsumerSession.Host {
 
     void cancel(BasicMethod.Cancel method) {
         String tag = method.consumerTag();
-        ConsumerSession session = consumers.remove(tag);
-        if (session == null) {
+        ConsumerSession session = consumers.get(tag);
+        if (session == null || !consumers.remove(session)) {
             if (replies.isConsumer(tag)) {
                 replies.close();
             }
@@ -185,7 +185,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
     @Override
     public void cancelledByQueue(ConsumerSession session) {
         String tag = session.options().consumerTag();
-        boolean wasKnown = consumers.remove(tag, session);
+        boolean wasKnown = consumers.remove(session);
         if (wasKnown && session.subscription() != null) {
             notifyCancelled(tag);
         }
@@ -385,7 +385,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
 
     /** All sessions, with those of cancelled consumers that still have unsettled deliveries. */
     private Set<DeliverySession> sessions() {
-        Set<DeliverySession> sessions = new LinkedHashSet<>(consumers.values());
+        Set<DeliverySession> sessions = new LinkedHashSet<>(consumers.all());
         sessions.addAll(gets.values());
         sessions.addAll(unacked.oldestBySource().keySet());
         return sessions;
@@ -412,8 +412,8 @@ final class ChannelConsumers implements ConsumerSession.Host {
 
     /** The socket accepts more bytes again. */
     void writable() {
-        if (!consumers.isEmpty()) {
-            new ArrayList<>(consumers.values()).forEach(ConsumerSession::writable);
+        if (!consumers.all().isEmpty()) {
+            new ArrayList<>(consumers.all()).forEach(ConsumerSession::writable);
         }
     }
 
@@ -457,7 +457,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
                     options.prefetch(),
                     options.arguments()));
         };
-        consumers.values().forEach(add);
+        consumers.all().forEach(add);
         return list;
     }
 

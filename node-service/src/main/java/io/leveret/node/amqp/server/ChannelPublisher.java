@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     private static final String IMPERSONATOR = "impersonator";
     /** The number of remembered queues from which deleted ones are removed. */
-    private static final int QUEUES_SWEPT_AT_MIN = 1024;
+    private static final int QUEUES_SWEPT_AT_MIN = 64;
     /** Memory of one range of message ids. */
     private static final int RUN_BYTES = 24;
 
@@ -327,10 +327,6 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         return list;
     }
 
-    private boolean isDeleted(QueueHandle queue) {
-        return context.vhost().findQueue(queue.name().value(), context.owner()) != queue;
-    }
-
     private void remember(QueueHandle queue, String exchange) {
         lastQueue = queue;
         CopyCounts known = queues.get(queue);
@@ -341,7 +337,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         lastCopies = new CopyCounts(exchange);
         queues.put(queue, lastCopies);
         if (queues.size() >= sweptAt) {
-            queues.keySet().removeIf(each -> each != queue && isDeleted(each));
+            queues.keySet().removeIf(each -> each != queue && each.isDeleted());
             sweptAt = Math.max(QUEUES_SWEPT_AT_MIN, queues.size() * 2);
         }
     }

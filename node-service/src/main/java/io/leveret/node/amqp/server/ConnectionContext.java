@@ -36,6 +36,7 @@ record ConnectionContext(
         PublishWindow window,
         int messageBytesMax,
         BodyBudget budget,
+        Admission admission,
         boolean isCancelNotified,
         boolean isQosPerChannel,
         Events events,

@@ -2,6 +2,7 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.amqp.wire.AmqpException;
+import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
 import io.leveret.node.amqp.wire.FrameDecoder;
 import io.leveret.node.amqp.wire.FrameSink;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionContext.Control, OpenConnection {
     static final int HANDSHAKE_SECONDS_MAX = 10;
     static final int CLOSING_SECONDS_MAX = 10;
+    /** The event that asks the socket's handler for the bytes that arrived while an alarm blocked the connection. */
+    static final Object UNBLOCKED = new Object();
+
     /** Clients give up waiting for close-ok after some seconds. */
     private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     /** The delay before a refused client is disconnected: it slows down the guessing of passwords. */
@@ -123,8 +127,12 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                     in.skipBytes(in.readableBytes());
                     return false;
                 }
-                return decoder.decodeNext(in);
+                return !isBlocked() && decoder.decodeNext(in);
         }
+    }
+
+    private boolean isBlocked() {
+        return reading.isBlocked() && state == ConnectionState.RUNNING;
     }
 
     private boolean takeProtocolHeader(ByteBuf in) {
@@ -153,6 +161,9 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                     onConnectionMethod(method);
                 } else {
                     channels().onMethod(channel, method);
+                    if (method instanceof BasicMethod.Publish && state == ConnectionState.RUNNING) {
+                        block.publishing();
+                    }
                 }
             }
             case HANDSHAKE -> {
@@ -322,6 +333,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 window,
                 config.limits().messageBytesMax(),
                 new BodyBudget(registry.bodies(), executor, reading),
+                registry.admission(),
                 done.hasCapability("consumer_cancel_notify"),
                 done.isQosPerChannel(),
                 registry.events(),
@@ -377,12 +389,15 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     @Override
     public void published() {
         reading.published();
-        block.published();
     }
 
     @Override
     public void unblock() {
+        boolean wasBlocked = isBlocked();
         block.cleared(state == ConnectionState.RUNNING);
+        if (wasBlocked && !isBlocked()) {
+            socket.pipeline().fireUserEventTriggered(UNBLOCKED);
+        }
     }
 
     @Override
@@ -409,7 +424,11 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
 
     /** The socket is closed. Called once. */
     void disconnected() {
-        if (state == ConnectionState.RUNNING) {
+        if (isBlocked()) {
+            LOG.warn(
+                    "connection {} ended while an alarm blocked it; its publishes since then are dropped",
+                    endpoints.name());
+        } else if (state == ConnectionState.RUNNING) {
             LOG.warn("connection {} ended by its client without closing it", endpoints.name());
         }
         state = ConnectionState.GONE;

@@ -4,6 +4,7 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.Usage;
+import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.event.BrokerEvents;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ public final class ConnectionRegistry {
     /** The publishes of channels that are closed, by exchange. */
     public Map<ExchangeName, PublishCounts> publishedBefore() {
         return exchanges.all();
+    }
+
+    /** From now on {@link #publishedBefore} has only exchanges that exist. */
+    public void forgetDeletedExchanges(Definitions definitions) {
+        exchanges.follow(definitions);
     }
 
     /** Every open connection. Connections in their handshake are not listed. */

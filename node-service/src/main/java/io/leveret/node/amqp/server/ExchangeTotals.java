@@ -2,23 +2,39 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.Definitions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
 
-/** Sums up, for each exchange, the publishes of channels that are closed. Any thread. */
+/**
+ * Sums up, for each exchange, the publishes of channels that are closed. Any thread. Bound: one entry for each exchange
+ * that exists.
+ */
 final class ExchangeTotals {
-    /** The publishes to further exchanges are forgotten when their channel closes. */
-    private static final int EXCHANGES_MAX = 100_000;
-
     private final ConcurrentMap<ExchangeName, PublishCounts> totals = new ConcurrentHashMap<>();
+    private volatile Predicate<ExchangeName> exists = name -> true;
+
+    /** From now on the sums of an exchange end with it. */
+    void follow(Definitions definitions) {
+        exists = name -> definitions.image().exchange(name) != null;
+        definitions.addListener((delta, image) -> {
+            if (delta.isReload()) {
+                totals.keySet().removeIf(exists.negate());
+            }
+            delta.exchangesDeleted().forEach(each -> totals.remove(each.name()));
+        });
+    }
 
     void add(VhostName vhost, List<ChannelStatistics.Exchange> counts) {
         for (ChannelStatistics.Exchange each : counts) {
             ExchangeName name = new ExchangeName(vhost, each.exchange());
-            if (totals.size() < EXCHANGES_MAX || totals.containsKey(name)) {
-                totals.merge(name, new PublishCounts(each.publishIn(), each.publishOut()), PublishCounts::plus);
+            totals.merge(name, new PublishCounts(each.publishIn(), each.publishOut()), PublishCounts::plus);
+            // Checked afterwards, because the exchange may be deleted at any moment.
+            if (!exists.test(name)) {
+                totals.remove(name);
             }
         }
     }

@@ -253,7 +253,8 @@ final class Handshake {
                 host.await(vhost.upToDate(), nothing -> enter(name, vhost, true), thrown -> enter(name, vhost, true));
             }
         } else {
-            Admission.Permit taken = registry.admission().connection(who.user(), vhost.name(), host.executor());
+            Admission.Permit taken =
+                    registry.admission().connection(who.user(), vhost.name(), clientProperties, host.executor());
             permit = taken;
             host.await(
                     taken.decision(),

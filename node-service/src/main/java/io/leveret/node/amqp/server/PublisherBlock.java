@@ -5,8 +5,8 @@ import io.leveret.node.amqp.wire.Method;
 import java.util.function.Consumer;
 
 /**
- * Blocks one connection during an alarm. The connection is not read after its next publish, until the last alarm is
- * cleared. The client gets connection.blocked and connection.unblocked if it understands them. Used on the connection's
+ * Blocks one connection during an alarm. The connection stops after the method frame of its next publish, until the
+ * last alarm is cleared. The client gets connection.blocked and connection.unblocked if it understands them. Used on the connection's
  * event loop.
  */
 final class PublisherBlock {
@@ -22,7 +22,7 @@ final class PublisherBlock {
         this.toClient = toClient;
     }
 
-    void published() {
+    void publishing() {
         String alarm = registry.alarm();
         if (alarm != null && !reading.isBlocked()) {
             reading.setBlocked(true);

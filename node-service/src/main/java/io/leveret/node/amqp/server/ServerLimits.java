@@ -6,8 +6,9 @@ package io.leveret.node.amqp.server;
  * @param connectionsMax open connections; negative: no limit
  * @param channelsMax open channels of all connections; negative: no limit
  * @param messageBytesMax the largest message body
+ * @param clientBytesMax the estimated heap of all connections, channels and consumers
  */
-public record ServerLimits(long connectionsMax, long channelsMax, int messageBytesMax) {
+public record ServerLimits(long connectionsMax, long channelsMax, int messageBytesMax, long clientBytesMax) {
     /** The highest value of {@code messageBytesMax}: a larger body fits into no frame between nodes. */
     public static final int MESSAGE_BYTES_MOST = 128 << 20;
 
@@ -18,12 +19,13 @@ public record ServerLimits(long connectionsMax, long channelsMax, int messageByt
     private static final int BODIES_IN_HEAP = 16;
 
     /**
-     * RabbitMQ's defaults, with a lower limit for the body when the heap is small.
+     * RabbitMQ's defaults, with a lower limit for the body when the heap is small, and half of the heap for clients.
      *
      * @param heapBytes the maximum size of the heap
      */
     public static ServerLimits usual(long heapBytes) {
-        return new ServerLimits(-1, -1, (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, heapBytes / BODIES_IN_HEAP)));
+        return new ServerLimits(
+                -1, -1, (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, heapBytes / BODIES_IN_HEAP)), heapBytes / 2);
     }
 
     public ServerLimits {

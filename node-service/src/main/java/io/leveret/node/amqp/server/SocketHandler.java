@@ -8,6 +8,7 @@ import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -76,6 +77,13 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
             rest = all.discardSomeReadBytes();
         } else {
             all.release();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == ConnectionHandler.UNBLOCKED) {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
         }
     }
 

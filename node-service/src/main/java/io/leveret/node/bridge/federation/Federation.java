@@ -1,13 +1,16 @@
 package io.leveret.node.bridge.federation;
 
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.bridge.BridgePlan;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.bridge.BridgeException;
 import io.leveret.node.bridge.Planner;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -18,6 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The federation links that policies ask for. A policy names one upstream, a set of them, or a pattern for their names; the
@@ -45,51 +51,62 @@ public final class Federation implements Planner {
     }
 
     @Override
-    public Map<String, BridgePlan> plans(ClusterImage cluster) {
-        return plans(cluster.definitions());
+    public void plan(ClusterImage cluster, Plans into) {
+        plan(cluster.definitions(), into);
     }
 
-    /** The links by task. */
-    Map<String, BridgePlan> plans(DefinitionsImage image) {
-        Map<String, BridgePlan> plans = new TreeMap<>();
+    void plan(DefinitionsImage image, Plans into) {
         boolean isAnyThere = false;
         for (VhostName vhost : image.vhosts().keySet()) {
-            Upstreams upstreams = new Upstreams(image, vhost);
+            Upstreams upstreams = new Upstreams(image, vhost, into);
             if (!upstreams.byName.isEmpty()) {
                 isAnyThere = true;
-                image.exchanges(vhost).values().forEach(each -> linkExchange(image, each, upstreams, plans));
-                image.queues(vhost).values().forEach(each -> linkQueue(image, each, upstreams, plans));
+                image.exchanges(vhost).values().forEach(each -> linkExchange(image, each, upstreams, into));
+                image.queues(vhost).values().forEach(each -> linkQueue(image, each, upstreams, into));
             }
         }
         hasUpstreams = isAnyThere;
-        return plans;
     }
 
-    private void linkExchange(
-            DefinitionsImage image, ExchangeDefinition exchange, Upstreams upstreams, Map<String, BridgePlan> plans) {
+    private void linkExchange(DefinitionsImage image, ExchangeDefinition exchange, Upstreams upstreams, Plans into) {
         String name = exchange.name().value();
         if (name.isEmpty() || exchange.isInternal()) {
             return;
         }
         String cluster = String.valueOf(image.globalParameters().getOrDefault(DefinitionsImage.CLUSTER_NAME, ""));
         VhostName vhost = exchange.name().vhost();
-        for (Upstream each : upstreams.of(matchers.forExchange(image, exchange.name()))) {
-            FederationLink.OfExchange link = new FederationLink.OfExchange(vhost, name, each, cluster);
-            plans.put(task(EXCHANGE_PREFIX, link, link.remoteName()), link);
-        }
+        Plans.Subject links = subject(EXCHANGE_PREFIX, "federation of exchange", vhost, name);
+        into.attempt(
+                links,
+                () -> upstreams.link(links, matchers.forExchange(image, exchange.name()), each -> {
+                    FederationLink.OfExchange link = new FederationLink.OfExchange(vhost, name, each, cluster);
+                    into.add(task(EXCHANGE_PREFIX, link, link.remoteName()), link);
+                }));
     }
 
-    private void linkQueue(
-            DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Map<String, BridgePlan> plans) {
+    private void linkQueue(DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Plans into) {
         // Nobody knows the name of an exclusive queue at the upstream.
         if (queue.isExclusive() || queue.arguments().containsKey(PURPOSE)) {
             return;
         }
-        for (Upstream each : upstreams.of(matchers.forQueue(image, queue))) {
-            FederationLink.OfQueue link = new FederationLink.OfQueue(
-                    queue.name().vhost(), queue.name().value(), each, queue.isDurable(), queue.isAutoDelete());
-            plans.put(task(QUEUE_PREFIX, link, link.remoteName()), link);
-        }
+        VhostName vhost = queue.name().vhost();
+        String name = queue.name().value();
+        Plans.Subject links = subject(QUEUE_PREFIX, "federation of queue", vhost, name);
+        into.attempt(
+                links,
+                () -> upstreams.link(links, matchers.forQueue(image, queue), each -> {
+                    FederationLink.OfQueue link =
+                            new FederationLink.OfQueue(vhost, name, each, queue.isDurable(), queue.isAutoDelete());
+                    into.add(task(QUEUE_PREFIX, link, link.remoteName()), link);
+                }));
+    }
+
+    private static Plans.Subject subject(String prefix, String kind, VhostName vhost, String name) {
+        return new Plans.Subject(prefix + vhost + '\0' + name + '\0', kind, vhost, name);
+    }
+
+    static boolean isOfQueue(Plans.Subject links) {
+        return links.task().startsWith(QUEUE_PREFIX);
     }
 
     private static String task(String prefix, FederationLink link, String remoteName) {
@@ -98,13 +115,19 @@ public final class Federation implements Planner {
                         "\0", link.vhost().value(), link.name(), link.upstream().name(), remoteName);
     }
 
+    /** An upstream that a policy names, with the values that its set gives it. */
+    private record Named(
+            String upstream, Map<?, ?> overrides, @Nullable UserName authorOfSet) {}
+
     /** The upstreams of one vhost. */
     private static final class Upstreams {
         private final DefinitionsImage image;
         private final VhostName vhost;
+        private final Plans plans;
         private final Map<String, ParameterDefinition> byName = new TreeMap<>();
 
-        Upstreams(DefinitionsImage image, VhostName vhost) {
+        Upstreams(DefinitionsImage image, VhostName vhost, Plans plans) {
+            this.plans = plans;
             this.image = image;
             this.vhost = vhost;
             for (ParameterDefinition each : image.parameters(vhost)) {
@@ -114,37 +137,72 @@ public final class Federation implements Planner {
             }
         }
 
-        /** Those that a policy names. */
-        List<Upstream> of(EffectivePolicy policy) {
-            List<Upstream> found = new ArrayList<>();
+        /** Makes a link for each upstream that a policy names. One that fails does not hinder the others. */
+        void link(Plans.Subject links, EffectivePolicy policy, Consumer<Upstream> link) throws BridgeException {
+            for (Named each : named(policy)) {
+                String name = each.upstream();
+                ParameterDefinition parameter = byName.get(name);
+                if (parameter != null) {
+                    Plans.Subject one = new Plans.Subject(
+                            links.task() + name + '\0', links.kind(), links.vhost(), links.name(), name);
+                    plans.attempt(one, () -> link.accept(read(parameter, each)));
+                }
+            }
+        }
+
+        private Upstream read(ParameterDefinition parameter, Named named) throws BridgeException {
+            UserName author = parameter.creator();
+            boolean isChoosing = named.overrides().containsKey("exchange")
+                    || named.overrides().containsKey("queue");
+            // As in RabbitMQ, an administrator can federate a vhost without having permissions in it.
+            UserName writer = author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR) ? null : author;
+            Upstream upstream = UpstreamReader.read(
+                    parameter,
+                    named.overrides(),
+                    new Upstream.Authors(author, isChoosing ? named.authorOfSet() : null, writer));
+            if (upstream == null) {
+                throw new BridgeException(
+                        "the upstream is not valid: " + String.join("; ", UpstreamReader.faults(parameter)));
+            }
+            return upstream;
+        }
+
+        private List<Named> named(EffectivePolicy policy) throws BridgeException {
             String one = policy.text(PolicyKeys.FEDERATION_UPSTREAM);
             String set = policy.text(PolicyKeys.FEDERATION_UPSTREAM_SET);
             String pattern = policy.text(PolicyKeys.FEDERATION_UPSTREAM_PATTERN);
             if (one != null) {
-                add(found, one, Map.of());
+                return entries(Stream.of(one));
             } else if (set != null) {
-                ParameterDefinition members = image.parameter(vhost, UpstreamReader.SET, set);
-                if (members != null && members.value() instanceof List<?> entries) {
-                    entries.forEach(each -> {
-                        Map<?, ?> entry = (Map<?, ?>) each;
-                        add(found, String.valueOf(entry.get(UpstreamReader.NAME)), entry);
-                    });
-                } else if (set.equals(ALL)) {
-                    byName.keySet().forEach(name -> add(found, name, Map.of()));
-                }
-            } else if (pattern != null) {
-                BoundedPattern compiled = BoundedPattern.compile(pattern);
-                byName.keySet().stream().filter(compiled::isIn).forEach(name -> add(found, name, Map.of()));
+                return members(set);
+            } else if (pattern == null) {
+                return List.of();
             }
-            return found;
+            try {
+                return entries(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
+            } catch (IllegalArgumentException e) {
+                throw new BridgeException("the " + PolicyKeys.FEDERATION_UPSTREAM_PATTERN + " of policy '"
+                        + policy.policy() + "' is not a usable regular expression");
+            }
         }
 
-        private void add(List<Upstream> found, String name, Map<?, ?> overrides) {
-            ParameterDefinition parameter = byName.get(name);
-            Upstream upstream = parameter == null ? null : UpstreamReader.read(parameter, overrides);
-            if (upstream != null) {
-                found.add(upstream);
+        private List<Named> members(String set) throws BridgeException {
+            ParameterDefinition members = image.parameter(vhost, UpstreamReader.SET, set);
+            if (members == null || !(members.value() instanceof List<?> listed)) {
+                return set.equals(ALL) ? entries(byName.keySet().stream()) : List.of();
             }
+            List<Named> entries = new ArrayList<>();
+            for (Object each : listed) {
+                if (!(each instanceof Map<?, ?> entry)) {
+                    throw new BridgeException("the upstream set '" + set + "' has an entry that is not an object");
+                }
+                entries.add(new Named(String.valueOf(entry.get(UpstreamReader.NAME)), entry, members.creator()));
+            }
+            return entries;
+        }
+
+        private static List<Named> entries(Stream<String> names) {
+            return names.map(name -> new Named(name, Map.of(), null)).toList();
         }
     }
 }

@@ -6,6 +6,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BridgeRights;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.Route;
 import io.leveret.node.bridge.SourcePlace;
@@ -45,13 +46,17 @@ public sealed interface FederationLink extends BridgePlan {
 
     @Override
     default @Nullable UserName reader() {
-        return upstream().creator();
+        return upstream().authors().reader();
     }
 
-    /** Who may set policies decides what gets these messages, as with a dead-letter exchange. */
     @Override
     default @Nullable UserName writer() {
-        return null;
+        return upstream().authors().writer();
+    }
+
+    @Override
+    default void checkAuthor(BridgeRights rights) {
+        rights.checkSource(upstream().authors().chooser(), from());
     }
 
     @Override

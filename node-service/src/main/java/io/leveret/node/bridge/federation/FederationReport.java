@@ -3,6 +3,7 @@ package io.leveret.node.bridge.federation;
 import io.leveret.model.view.FederationLinkView;
 import io.leveret.node.bridge.BridgeProgress.Snapshot;
 import io.leveret.node.bridge.BridgeProgress.State;
+import io.leveret.node.bridge.Plans;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.zip.CRC32;
@@ -50,6 +51,32 @@ public final class FederationReport {
                 (progress == null || ofQueue == null) ? null : progress.isIdle(),
                 progress == null ? null : progress.moved(),
                 progress == null ? null : progress.lastMoved());
+    }
+
+    /** The record of links that cannot be planned. */
+    public static FederationLinkView view(Plans.Failure failure) {
+        Plans.Subject links = failure.subject();
+        boolean isOfQueue = Federation.isOfQueue(links);
+        String exchange = isOfQueue ? null : links.name();
+        String queue = isOfQueue ? links.name() : null;
+        return new FederationLinkView(
+                null,
+                exchange,
+                exchange,
+                queue,
+                queue,
+                null,
+                isOfQueue ? "queue" : "exchange",
+                links.vhost(),
+                links.upstream(),
+                id(links.task()),
+                "error",
+                failure.reason(),
+                "",
+                null,
+                null,
+                null,
+                null);
     }
 
     private static String status(@Nullable Snapshot progress) {

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Another broker that exchanges and queues of this cluster get messages from.
  *
- * @param creator whose permissions count if it is a vhost of this cluster; null for the operator
  * @param exchange the name of the exchange there; null: the same as here
  * @param queue the name of the queue there; null: the same as here
  * @param hopsMax so many brokers may pass a message on to the next, at least 1
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Upstream(
         String name,
-        @Nullable UserName creator,
+        Authors authors,
         List<BrokerAddress> addresses,
         @Nullable String exchange,
         @Nullable String queue,
@@ -33,4 +32,19 @@ record Upstream(
         boolean isDeletingQueues,
         boolean isTrustingUserIds,
         boolean isKeepingOrigin,
-        String consumerTag) {}
+        String consumerTag) {
+
+    /**
+     * Whose permissions count for a link. Null is the operator.
+     *
+     * @param reader at an upstream that is a vhost of this cluster
+     * @param chooser counts there, too: the author of a set that names another exchange or queue than the upstream does
+     * @param writer at the federated exchange or queue
+     */
+    record Authors(
+            @Nullable UserName reader,
+            @Nullable UserName chooser,
+            @Nullable UserName writer) {
+        static final Authors OPERATOR = new Authors(null, null, null);
+    }
+}

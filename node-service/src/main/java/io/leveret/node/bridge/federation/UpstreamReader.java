@@ -1,6 +1,7 @@
 package io.leveret.node.bridge.federation;
 
 import io.leveret.model.ShortString;
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BrokerAddress;
@@ -87,6 +88,14 @@ public final class UpstreamReader {
         return List.copyOf(faults);
     }
 
+    /** The vhosts of this cluster that a valid upstream reads. */
+    public static List<VhostName> localVhosts(ParameterDefinition upstream) {
+        return addresses(((Map<?, ?>) upstream.value()).get(URI), new ArrayList<>()).stream()
+                .filter(BrokerAddress::isLocal)
+                .map(BrokerAddress::localVhost)
+                .toList();
+    }
+
     private static Map<?, ?> object(Object value, String name, List<String> faults) {
         if (value instanceof Map<?, ?> map) {
             return map;
@@ -128,7 +137,7 @@ public final class UpstreamReader {
      * @param overrides may be empty
      * @return null when the parameter is not valid: it came from metadata of another version
      */
-    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides) {
+    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.Authors authors) {
         if (!faults(parameter).isEmpty()) {
             return null;
         }
@@ -142,7 +151,7 @@ public final class UpstreamReader {
         int prefetch = number(values, "prefetch-count", PREFETCH);
         return new Upstream(
                 parameter.name(),
-                parameter.creator(),
+                authors,
                 addresses(values.get(URI), new ArrayList<>()),
                 text(values, "exchange"),
                 text(values, "queue"),

@@ -5,6 +5,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BridgeRights;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.Route;
 import io.leveret.node.bridge.SourcePlace;
@@ -21,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param there addresses of the other cluster, with the vhost
  * @param isBack whether it takes messages here and gives them to the other cluster
  */
-public record MigrationLink(QueueDefinition queue, List<BrokerAddress> there, boolean isBack, boolean isDraining)
-        implements BridgePlan {
+public record MigrationLink(
+        QueueDefinition queue,
+        List<BrokerAddress> there,
+        boolean isBack,
+        boolean isDraining,
+        @Nullable UserName author) implements BridgePlan {
     /** What the other cluster shows as the name of the connections. */
     public static final String CONNECTION_NAME = "Leveret migration";
 
@@ -68,7 +73,7 @@ public record MigrationLink(QueueDefinition queue, List<BrokerAddress> there, bo
     @Override
     public boolean continues(BridgePlan running) {
         return running instanceof MigrationLink link
-                && equals(new MigrationLink(link.queue, link.there, link.isBack, isDraining));
+                && equals(new MigrationLink(link.queue, link.there, link.isBack, isDraining, author));
     }
 
     @Override
@@ -79,6 +84,12 @@ public record MigrationLink(QueueDefinition queue, List<BrokerAddress> there, bo
     @Override
     public int reconnectSeconds() {
         return RECONNECT_SECONDS;
+    }
+
+    /** A migration spans all vhosts, so it takes the tag instead of permissions. */
+    @Override
+    public void checkAuthor(BridgeRights rights) {
+        rights.of(author).administer("the migration");
     }
 
     @Override

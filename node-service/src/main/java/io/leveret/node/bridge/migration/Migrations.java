@@ -1,20 +1,22 @@
 package io.leveret.node.bridge.migration;
 
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BridgeException;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
 import io.leveret.node.bridge.Planner;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** One bridge for each queue, while a {@link Migration} is under way. */
 public final class Migrations implements Planner {
@@ -23,32 +25,54 @@ public final class Migrations implements Planner {
 
     private static final String TASK_PREFIX = "migration ";
 
+    private static final String WAY_OUT = "Run 'leveretctl migrate finish --force', and start again";
+
     private volatile boolean isUnderWay;
 
     @Override
-    public Map<String, BridgePlan> plans(ClusterImage image) {
-        Migration migration = Migration.of(image.definitions());
+    public void plan(ClusterImage image, Plans into) {
+        Migration migration = image.definitions().internal().migration();
         isUnderWay = migration != null;
-        if (migration == null) {
-            return Map.of();
+        if (migration != null) {
+            image.definitions().vhosts().keySet().forEach(vhost -> plan(migration, vhost, image.definitions(), into));
         }
-        List<BoundedPattern> draining =
-                migration.draining().stream().map(BoundedPattern::compile).toList();
-        Map<String, BridgePlan> plans = new TreeMap<>();
-        for (VhostName vhost : image.definitions().vhosts().keySet()) {
+    }
+
+    private static void plan(Migration migration, VhostName vhost, DefinitionsImage image, Plans into) {
+        List<QueueDefinition> queues = image.queues(vhost).values().stream()
+                .filter(Migrations::isLinked)
+                .toList();
+        try {
             List<BrokerAddress> there = addresses(migration, vhost);
-            for (QueueDefinition each : image.definitions().queues(vhost).values()) {
-                if (isLinked(each)) {
-                    String name = each.name().value();
-                    boolean isDraining =
-                            name.equals(TEST_QUEUE) || draining.stream().anyMatch(pattern -> pattern.isIn(name));
-                    plans.put(
-                            TASK_PREFIX + vhost + '\0' + name,
-                            new MigrationLink(each, there, migration.isBack(), isDraining));
-                }
+            List<BoundedPattern> draining = draining(migration);
+            for (QueueDefinition each : queues) {
+                String name = each.name().value();
+                boolean isDraining =
+                        name.equals(TEST_QUEUE) || draining.stream().anyMatch(pattern -> pattern.isIn(name));
+                Plans.Subject link = subject(each);
+                into.attempt(
+                        link,
+                        () -> into.add(
+                                link.task(),
+                                new MigrationLink(each, there, migration.isBack(), isDraining, migration.author())));
             }
+        } catch (BridgeException e) {
+            queues.forEach(each -> into.fail(subject(each), e.getMessage() + ". " + WAY_OUT));
         }
-        return plans;
+    }
+
+    private static Plans.Subject subject(QueueDefinition queue) {
+        QueueName name = queue.name();
+        return new Plans.Subject(
+                TASK_PREFIX + name.vhost() + '\0' + name.value(), "migration of queue", name.vhost(), name.value());
+    }
+
+    private static List<BoundedPattern> draining(Migration migration) throws BridgeException {
+        try {
+            return migration.draining().stream().map(BoundedPattern::compile).toList();
+        } catch (IllegalArgumentException e) {
+            throw new BridgeException("a pattern of queues to drain is not usable");
+        }
     }
 
     /** An exclusive queue belongs to one connection, and nobody can empty a stream. */
@@ -56,15 +80,23 @@ public final class Migrations implements Planner {
         return !queue.isExclusive() && !"stream".equals(queue.arguments().get("x-queue-type"));
     }
 
-    private static List<BrokerAddress> addresses(Migration migration, VhostName vhost) {
+    /** Release 0.3.0 has stored addresses without a check. One that is usable is enough. */
+    private static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
         String encoded = PercentEncoding.encode(vhost.value());
         List<BrokerAddress> addresses = new ArrayList<>();
+        String fault = "is missing";
         for (String broker : migration.brokers()) {
             try {
-                addresses.add(BrokerAddress.parse(broker + "/" + encoded));
+                BrokerAddress address = BrokerAddress.parse(broker + "/" + encoded);
+                if (!address.isLocal()) {
+                    addresses.add(address);
+                }
             } catch (InvalidAddressException e) {
-                throw new IllegalStateException("addresses are checked before a migration starts", e);
+                fault = String.valueOf(e.getMessage());
             }
+        }
+        if (addresses.isEmpty()) {
+            throw new BridgeException("the AMQP address of the other cluster " + fault);
         }
         return addresses;
     }

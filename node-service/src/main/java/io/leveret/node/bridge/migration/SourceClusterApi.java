@@ -1,22 +1,22 @@
 package io.leveret.node.bridge.migration;
 
 import io.leveret.model.PercentEncoding;
-import io.leveret.node.runtime.Interruption;
+import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.HostUri;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -24,12 +24,17 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP API of the cluster that is left. Its calls block. Any thread. */
 public final class SourceClusterApi {
-    private static final Duration CONNECT = Duration.ofSeconds(5);
-    private static final Duration ANSWER = Duration.ofSeconds(20);
+    private static final String WANTED = "the address of the other cluster must be that of its HTTP API, with an"
+            + " administrator: http://user:password@host:15672";
+
+    private static final int CONNECT_MILLIS_MAX = 5_000;
+    private static final int SILENCE_MILLIS_MAX = 20_000;
+    private static final int PORT_MAX = 65_535;
     /** The definitions of 100,000 queues take about 20 MB. */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
     private static final int UNAUTHORIZED = 401;
+    private static final int REFUSAL_MIN = 400;
     private static final int OK_MAX = 299;
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -37,22 +42,17 @@ public final class SourceClusterApi {
     private final String host;
     private final String user;
     private final String password;
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT)
-            .build();
 
     /** @param address such as {@code http://user:password@host:15672} */
     public SourceClusterApi(String address) throws MigrationException {
-        URI uri = parsed(address);
+        HostUri parsed = parsed(address);
+        URI uri = parsed.rest();
         String userInfo = uri.getRawUserInfo();
-        if (uri.getHost() == null || userInfo == null || !userInfo.contains(":") || !isHttp(uri.getScheme())) {
-            throw new MigrationException(
-                    "the address of the other cluster must be that of its HTTP API, with an administrator:"
-                            + " http://user:password@host:15672");
+        if (userInfo == null || !userInfo.contains(":") || !isHttp(uri.getScheme()) || uri.getPort() > PORT_MAX) {
+            throw new MigrationException(WANTED);
         }
         int colon = userInfo.indexOf(':');
-        host = uri.getHost();
+        host = parsed.host();
         user = URLDecoder.decode(userInfo.substring(0, colon).replace("+", "%2B"), StandardCharsets.UTF_8);
         password = URLDecoder.decode(userInfo.substring(colon + 1).replace("+", "%2B"), StandardCharsets.UTF_8);
         String path = uri.getRawPath() == null ? "" : uri.getRawPath().replaceFirst("/+$", "");
@@ -64,12 +64,12 @@ public final class SourceClusterApi {
     }
 
     /** The exception of an invalid URI has its text, so it is not passed on. */
-    private static URI parsed(String address) throws MigrationException {
+    private static HostUri parsed(String address) throws MigrationException {
         try {
-            return URI.create(address);
-        } catch (IllegalArgumentException e) {
-            throw new MigrationException("the address of the other cluster is not a URI. Write special characters of a"
-                    + " password as %40 for @, %2F for /, and so on");
+            return HostUri.parse(address);
+        } catch (URISyntaxException e) {
+            throw new MigrationException(
+                    WANTED + ". Write special characters of a password as %40 for @, %2F for /, and so on");
         }
     }
 
@@ -85,31 +85,42 @@ public final class SourceClusterApi {
 
     /** @param body null for none */
     public JsonNode send(String method, String path, @Nullable Object body) throws MigrationException {
-        byte[] sent = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-        String credentials =
-                Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
-        HttpRequest request = HttpRequest.newBuilder(URI.create(base + path))
-                .timeout(ANSWER)
-                .header("Authorization", "Basic " + credentials)
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofByteArray(sent))
-                .build();
         try {
-            HttpResponse<InputStream> response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-            byte[] answer;
-            try (InputStream in = response.body()) {
-                answer = in.readNBytes(ANSWER_BYTES_MAX + 1);
+            HttpURLConnection request = open(method, path);
+            try {
+                if (!method.equals("GET")) {
+                    request.setDoOutput(true);
+                    request.getOutputStream().write(body == null ? new byte[0] : JSON.writeValueAsBytes(body));
+                }
+                int status = request.getResponseCode();
+                InputStream in = status >= REFUSAL_MIN ? request.getErrorStream() : request.getInputStream();
+                byte[] answer = in == null ? new byte[0] : in.readNBytes(ANSWER_BYTES_MAX + 1);
+                check(path, status, answer);
+                return answer.length == 0 ? JSON.createObjectNode() : JSON.readTree(answer);
+            } finally {
+                request.disconnect();
             }
-            check(path, response.statusCode(), answer);
-            return answer.length == 0 ? JSON.createObjectNode() : JSON.readTree(answer);
         } catch (IOException e) {
             throw new MigrationException(base + " does not answer: " + e);
         } catch (JacksonException e) {
             throw new MigrationException(base + path + " does not answer with JSON. Is it the HTTP API of RabbitMQ?");
-        } catch (InterruptedException e) {
-            Interruption.keep();
-            throw new MigrationException("this node is stopping");
         }
+    }
+
+    /** The newer client of the JDK refuses host names with underscores. */
+    private HttpURLConnection open(String method, String path) throws IOException {
+        String credentials =
+                Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        HttpURLConnection request =
+                (HttpURLConnection) URI.create(base + path).toURL().openConnection();
+        request.setRequestMethod(method);
+        request.setInstanceFollowRedirects(false);
+        request.setConnectTimeout(CONNECT_MILLIS_MAX);
+        request.setReadTimeout(SILENCE_MILLIS_MAX);
+        request.setRequestProperty("Authorization", "Basic " + credentials);
+        request.setRequestProperty("Accept", "application/json");
+        request.setRequestProperty("Content-Type", "application/json");
+        return request;
     }
 
     private void check(String path, int status, byte[] answer) throws MigrationException {
@@ -126,10 +137,13 @@ public final class SourceClusterApi {
 
     /**
      * The AMQP addresses of its nodes, without a vhost. The first is the machine that answers the HTTP API. Nodes whose
-     * host names are unknown here are left out.
+     * host names are unknown here, or fit in no URI, are left out.
      */
     public List<String> brokers() throws MigrationException {
-        JsonNode overview = get("/api/overview");
+        return brokers(get("/api/overview"), SourceClusterApi::isKnown);
+    }
+
+    List<String> brokers(JsonNode overview, Predicate<String> isKnown) throws MigrationException {
         String asked = overview.path("node").asString("");
         Set<String> addresses = new LinkedHashSet<>();
         for (String protocol : List.of("amqp", "amqp/ssl")) {
@@ -137,10 +151,12 @@ public final class SourceClusterApi {
                 for (JsonNode each : overview.path("listeners")) {
                     String node = each.path("node").asString("");
                     String at = isAsked ? host : node.substring(node.indexOf('@') + 1);
+                    String address = address(protocol.equals("amqp") ? "amqp" : "amqps", at, each.path("port"));
                     if (each.path("protocol").asString("").equals(protocol)
                             && node.equals(asked) == isAsked
-                            && isKnown(at)) {
-                        addresses.add(address(protocol.equals("amqp") ? "amqp" : "amqps", at, each.path("port")));
+                            && isUsable(address)
+                            && isKnown.test(at)) {
+                        addresses.add(address);
                     }
                 }
             }
@@ -153,7 +169,15 @@ public final class SourceClusterApi {
 
     private String address(String scheme, String at, JsonNode port) {
         return scheme + "://" + PercentEncoding.encode(user) + ":" + PercentEncoding.encode(password) + "@" + at + ":"
-                + port.asInt();
+                + port.asInt(-1);
+    }
+
+    private static boolean isUsable(String address) {
+        try {
+            return BrokerAddress.parse(address).vhost() == null;
+        } catch (BrokerAddress.InvalidAddressException e) {
+            return false;
+        }
     }
 
     private static boolean isKnown(String host) {

@@ -5,6 +5,8 @@ import io.leveret.model.VhostName;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BridgeRights;
+import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.Declarations;
 import io.leveret.node.bridge.Route;
 import io.leveret.node.bridge.SourcePlace;
@@ -94,6 +96,18 @@ public record ShovelDefinition(
     @Override
     public @Nullable UserName writer() {
         return creator;
+    }
+
+    /** A link to an active cluster imports users and permissions from there. */
+    @Override
+    public void checkAuthor(BridgeRights rights) {
+        if (definitions != null) {
+            rights.of(creator).administer("src-definitions-uri");
+        }
+        if (changes.properties().get("user_id") instanceof String userId
+                && to.addresses().stream().anyMatch(BrokerAddress::isLocal)) {
+            rights.of(creator).publishAs(userId);
+        }
     }
 
     @Override

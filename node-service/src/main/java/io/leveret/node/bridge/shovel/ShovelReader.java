@@ -2,6 +2,7 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BrokerAddress;
@@ -82,7 +83,7 @@ public final class ShovelReader {
     }
 
     /** @return null when the value is not valid: it came from metadata of another version */
-    static @Nullable ShovelDefinition read(ParameterDefinition parameter) {
+    public static @Nullable ShovelDefinition read(ParameterDefinition parameter) {
         ShovelReader reader = new ShovelReader(parameter);
         ShovelDefinition shovel = reader.read();
         return reader.faults.isEmpty() ? shovel : null;
@@ -134,8 +135,8 @@ public final class ShovelReader {
 
     private @Nullable ApiAddress definitions() {
         String given = text(DEFINITIONS);
-        if (given != null && !SourcePlace.COPIES.equals(values.get("src-queue"))) {
-            faults.add(DEFINITIONS + " needs the src-queue " + SourcePlace.COPIES);
+        if (given != null && !QueueKind.STANDBY_NAME.equals(values.get("src-queue"))) {
+            faults.add(DEFINITIONS + " needs the src-queue " + QueueKind.STANDBY_NAME);
         }
         try {
             return given == null ? null : new ApiAddress(given);

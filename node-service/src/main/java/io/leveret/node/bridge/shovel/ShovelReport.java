@@ -1,6 +1,7 @@
 package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.ShovelView;
 import io.leveret.node.bridge.BridgeProgress;
 import io.leveret.node.bridge.BrokerAddress;
@@ -59,22 +60,23 @@ public final class ShovelReport {
 
     /** A static shovel that this node does not run. @param node this node */
     public static ShovelView idle(ShovelDefinition definition, String node) {
-        return idle(definition.vhost(), definition.name(), definition.isPaused(), place(definition, node));
+        return idle(definition.vhost(), definition.name(), definition.isPaused(), place(definition, node), null);
     }
 
     /** A dynamic shovel that no node runs. @param isPaused an operator has paused it */
-    public static ShovelView idle(VhostName vhost, String name, boolean isPaused) {
-        return idle(vhost, name, isPaused, null);
+    public static ShovelView idle(ParameterDefinition parameter, boolean isPaused) {
+        return idle(parameter.vhost(), parameter.name(), isPaused, null, Shovels.failure(parameter));
     }
 
-    private static ShovelView idle(VhostName vhost, String name, boolean isPaused, @Nullable String definedIn) {
+    private static ShovelView idle(
+            VhostName vhost, String name, boolean isPaused, @Nullable String definedIn, @Nullable String failure) {
         return new ShovelView(
                 null,
                 null,
                 name,
                 vhost.value(),
                 definedIn == null ? "dynamic" : "static",
-                isPaused ? "paused" : "starting",
+                isPaused ? "paused" : failure == null ? "starting" : "terminated",
                 null,
                 null,
                 null,
@@ -86,7 +88,7 @@ public final class ShovelReport {
                 null,
                 null,
                 null,
-                null,
+                failure,
                 null,
                 null,
                 null,

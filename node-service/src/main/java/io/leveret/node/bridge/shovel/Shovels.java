@@ -2,16 +2,17 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.bridge.BridgeException;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.Planner;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.runtime.SerialExecutor;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The shovels that parameters of the component {@code shovel} ask for. */
 public final class Shovels implements Planner {
@@ -32,18 +33,34 @@ public final class Shovels implements Planner {
     }
 
     @Override
-    public Map<String, BridgePlan> plans(ClusterImage image) {
-        Map<String, BridgePlan> plans = new TreeMap<>();
+    public void plan(ClusterImage image, Plans into) {
         for (VhostName vhost : image.definitions().vhosts().keySet()) {
             for (ParameterDefinition each : image.definitions().parameters(vhost)) {
-                ShovelDefinition shovel =
-                        each.component().equals(ShovelReader.COMPONENT) ? ShovelReader.read(each) : null;
-                if (shovel != null && !shovel.isPaused()) {
-                    plans.put(task(vhost, each.name()), shovel);
+                if (each.component().equals(ShovelReader.COMPONENT)) {
+                    plan(each, into);
                 }
             }
         }
-        return plans;
+    }
+
+    private static void plan(ParameterDefinition parameter, Plans into) {
+        String task = task(parameter.vhost(), parameter.name());
+        into.attempt(new Plans.Subject(task, "shovel", parameter.vhost(), parameter.name()), () -> {
+            ShovelDefinition shovel = ShovelReader.read(parameter);
+            if (shovel == null) {
+                throw new BridgeException(
+                        "its definition is not valid: " + String.join("; ", ShovelReader.faults(parameter)));
+            } else if (!shovel.isPaused()) {
+                into.add(task, shovel);
+            }
+        });
+    }
+
+    /** Why the shovel of a stored parameter cannot be planned; null when it can. */
+    public static @Nullable String failure(ParameterDefinition parameter) {
+        Plans plans = new Plans();
+        plan(parameter, plans);
+        return plans.failures().stream().map(Plans.Failure::reason).findFirst().orElse(null);
     }
 
     @Override

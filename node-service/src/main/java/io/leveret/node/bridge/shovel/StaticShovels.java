@@ -3,6 +3,7 @@ package io.leveret.node.bridge.shovel;
 import io.leveret.model.VhostName;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.Planner;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.List;
@@ -29,8 +30,8 @@ public final class StaticShovels implements Planner {
     }
 
     @Override
-    public Map<String, BridgePlan> plans(ClusterImage image) {
-        return plans;
+    public void plan(ClusterImage image, Plans into) {
+        plans.forEach(into::add);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +28,42 @@ public final class Permissions {
     private static final String CHANNELS = "max-channels";
     /** The number of permission records in the cache. When it is reached, the cache is cleared. */
     private static final int RULES_MAX = 10_000;
-    /** The number of names in the cache for each user and vhost. When it is reached, the cache is cleared. */
-    private static final int ANSWERS_MAX = 1_000;
+    /** The number of names in the cache, for all users together. When it is reached, the cache is cleared. */
+    private static final int ANSWERS_MAX = 50_000;
 
     private final Definitions definitions;
     private final Map<PermissionDefinition, Rules> rules = new ConcurrentHashMap<>();
     private final Map<TopicPermissionDefinition, TopicRules> topicRules = new ConcurrentHashMap<>();
+    private final AtomicInteger answerCount = new AtomicInteger();
 
     public Permissions(Definitions definitions) {
         this.definitions = definitions;
+        definitions.addListener((delta, image) -> {
+            if (delta.isReload() || !delta.access().isEmpty()) {
+                forget();
+            }
+        });
+    }
+
+    private void forget() {
+        rules.clear();
+        topicRules.clear();
+        answerCount.set(0);
+    }
+
+    /** The number of answers in the cache. */
+    int remembered() {
+        return rules.values().stream().mapToInt(each -> each.answers.size()).sum();
     }
 
     /** Whether the user has any permission record for the vhost. */
     public boolean mayEnter(UserName user, VhostName vhost) {
         return definitions.image().permission(user, vhost) != null;
+    }
+
+    /** Whether the user exists, and has this tag. */
+    boolean hasTag(UserName user, String tag) {
+        return definitions.image().hasTag(user, tag);
     }
 
     /** The number of connections that a user may have at a time; negative: no limit. */
@@ -134,7 +157,7 @@ public final class Permissions {
     }
 
     /** A permission record with compiled patterns and a cache. */
-    private static final class Rules {
+    private final class Rules {
         private final @Nullable BoundedPattern[] patterns;
         private final Map<Asked, Boolean> answers = new ConcurrentHashMap<>();
 
@@ -145,11 +168,16 @@ public final class Permissions {
         }
 
         boolean allow(Permission permission, String name) {
-            if (answers.size() >= ANSWERS_MAX) {
-                answers.clear();
+            Asked asked = new Asked(permission, name);
+            Boolean answer = answers.get(asked);
+            if (answer == null) {
+                answer = matches(patterns[permission.ordinal()], name);
+                answers.put(asked, answer);
+                if (answerCount.incrementAndGet() > ANSWERS_MAX) {
+                    forget();
+                }
             }
-            return answers.computeIfAbsent(
-                    new Asked(permission, name), asked -> matches(patterns[permission.ordinal()], name));
+            return answer;
         }
     }
 

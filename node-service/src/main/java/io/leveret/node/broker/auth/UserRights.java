@@ -5,6 +5,8 @@ import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.UserDefinition;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +28,14 @@ import org.jspecify.annotations.Nullable;
  * consume, get, purge                                            queue
  * </pre>
  *
- * <p>Topic permissions restrict the keys of topic exchanges. Every method throws {@link AccessRefusedException} when a
- * permission is missing.
+ * <p>Topic permissions restrict the keys of topic exchanges. Permissions are not enough for an internal queue: see
+ * {@link QueueKind}. Every method throws {@link AccessRefusedException} when a permission is missing.
  */
 public final class UserRights {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
     private static final String ALTERNATE_EXCHANGE = "alternate-exchange";
+
+    private static final String IMPERSONATOR = "impersonator";
     private static final RoutingKeys ANY_KEY = key -> {};
 
     private final Permissions permissions;
@@ -48,6 +52,27 @@ public final class UserRights {
     public interface RoutingKeys {
         /** Throws {@link AccessRefusedException} when the user may not publish with this key. */
         void check(String routingKey);
+    }
+
+    /** For anything in a vhost, as a connection to it would be checked. */
+    public void enter(VhostName vhost) {
+        if (user != null && !permissions.mayEnter(user, vhost)) {
+            throw new AccessRefusedException("vhost '" + vhost + "'", user);
+        }
+    }
+
+    /** For what takes the tag administrator. @param what follows "access to" in the refusal */
+    public void administer(String what) {
+        if (user != null && !permissions.hasTag(user, UserDefinition.ADMINISTRATOR)) {
+            throw new AccessRefusedException(what + ", which is for administrators,", user);
+        }
+    }
+
+    /** For making the broker publish messages that have this {@code user_id}. */
+    public void publishAs(String userId) {
+        if (user != null && !user.value().equals(userId) && !permissions.hasTag(user, IMPERSONATOR)) {
+            administer("the user_id '" + userId + "'");
+        }
     }
 
     /**
@@ -100,21 +125,27 @@ public final class UserRights {
         check(Permission.READ, queue);
     }
 
+    /** For taking messages of an exchange, by bindings that are checked on their own. */
+    public void readExchange(ExchangeName source) {
+        check(Permission.READ, source);
+    }
+
+    /** For taking the messages of an exchange, as a binding with this key would. */
+    public void readExchange(ExchangeName source, String bindingKey) {
+        check(Permission.READ, source);
+        checkTopic(Permission.READ, source, bindingKey);
+    }
+
     /** For binding a queue, and for removing the binding. */
     public void bind(QueueName destination, ExchangeName source, String bindingKey) {
         check(Permission.WRITE, destination);
-        checkSource(source, bindingKey);
+        readExchange(source, bindingKey);
     }
 
     /** For binding an exchange, and for removing the binding. */
     public void bind(ExchangeName destination, ExchangeName source, String bindingKey) {
         check(Permission.WRITE, destination);
-        checkSource(source, bindingKey);
-    }
-
-    private void checkSource(ExchangeName source, String bindingKey) {
-        check(Permission.READ, source);
-        checkTopic(Permission.READ, source, bindingKey);
+        readExchange(source, bindingKey);
     }
 
     /** Checks that the user may publish to the exchange at all. The result then checks the key of each message. */
@@ -134,6 +165,15 @@ public final class UserRights {
     }
 
     private void check(Permission permission, QueueName queue) {
+        // To write is to bind or unbind. The vhost refuses a new binding, and an old one must be removable.
+        if (user != null && permission != Permission.WRITE) {
+            QueueKind kind = QueueKind.of(queue);
+            if (kind == QueueKind.DELAY) {
+                throw new AccessRefusedException("internal queue " + queue, user);
+            } else if (kind == QueueKind.STANDBY) {
+                administer("internal queue " + queue);
+            }
+        }
         if (user != null && !permissions.allows(user, permission, queue)) {
             throw new AccessRefusedException("queue " + queue, user);
         }

@@ -7,19 +7,39 @@ import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Map;
 
 /**
- * The identity of a binding, as an order: source, destination, key, arguments. Arguments compare by their bytes with
- * the keys sorted, because byte arrays among them have no usable equals and clients send them in any order.
+ * The identity of a binding, as an order: source, key, destination, arguments. The key comes before the destination so
+ * that routing can search the bindings of an exchange by key, and needs no table of its own. Arguments compare by their
+ * bytes with the keys sorted, because byte arrays among them have no usable equals and clients send them in any order.
  */
-final class BindingOrder {
-    static final Comparator<BindingDefinition> INSTANCE = Comparator.comparing(BindingDefinition::source)
-            .thenComparing(b -> b.destination().kind())
-            .thenComparing(b -> b.destination().name())
-            .thenComparing(BindingDefinition::bindingKey)
-            .thenComparing(BindingOrder::compareArguments);
+public final class BindingOrder {
+    public static final Comparator<BindingDefinition> INSTANCE = BindingOrder::compare;
+
+    /** No queue has the empty name. */
+    private static final Destination BEFORE_ALL = new Destination(Kind.QUEUE, "");
 
     private BindingOrder() {}
+
+    /** A position in this order: directly before the bindings of an exchange with this key. */
+    public static BindingDefinition before(ExchangeName source, String bindingKey) {
+        return new BindingDefinition(source, BEFORE_ALL, bindingKey, Map.of());
+    }
+
+    private static int compare(BindingDefinition a, BindingDefinition b) {
+        int order = a.source().compareTo(b.source());
+        if (order == 0) {
+            order = a.bindingKey().compareTo(b.bindingKey());
+        }
+        if (order == 0) {
+            order = a.destination().kind().compareTo(b.destination().kind());
+        }
+        if (order == 0) {
+            order = a.destination().name().compareTo(b.destination().name());
+        }
+        return order == 0 ? compareArguments(a, b) : order;
+    }
 
     private static int compareArguments(BindingDefinition a, BindingDefinition b) {
         if (a.arguments().isEmpty() && b.arguments().isEmpty()) {

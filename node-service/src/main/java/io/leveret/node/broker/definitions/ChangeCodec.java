@@ -45,6 +45,9 @@ import java.util.function.Function;
  */
 public final class ChangeCodec {
     private static final int PUT_PARAMETER = 24;
+    private static final int DELETE_PARAMETER = 25;
+    private static final int PUT_GLOBAL = 26;
+    private static final int DELETE_GLOBAL = 27;
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
@@ -60,11 +63,47 @@ public final class ChangeCodec {
             int tag, BiConsumer<RecordWriter, C> write, Function<RecordReader, ? extends DefinitionChange> read) {}
 
     public static void write(RecordWriter out, DefinitionChange change) {
+        if (change instanceof DefinitionChange.Internal internal) {
+            writeInternal(out, internal);
+            return;
+        }
         @SuppressWarnings("unchecked") // the table maps each class to the layout of its own changes
         Layout<DefinitionChange> form =
                 (Layout<DefinitionChange>) Objects.requireNonNull(BY_CLASS.get(change.getClass()));
         out.putByte(form.tag);
         form.write.accept(out, change);
+    }
+
+    private static void writeInternal(RecordWriter out, DefinitionChange.Internal change) {
+        if (change instanceof DefinitionChange.SetFeatureFlag flag) {
+            writeGlobal(out, InternalCodec.stored(flag));
+        } else if (change instanceof DefinitionChange.SetRelease release) {
+            writeGlobal(out, InternalCodec.stored(release));
+        } else if (change instanceof DefinitionChange.SetMigration migration) {
+            writeGlobal(out, InternalCodec.stored(migration));
+        } else {
+            writeSettings(out, (DefinitionChange.SetVhostSettings) change);
+        }
+    }
+
+    private static void writeGlobal(RecordWriter out, InternalCodec.Global global) {
+        out.putByte(global.value() == null ? DELETE_GLOBAL : PUT_GLOBAL);
+        out.putText(global.name());
+        if (global.value() != null) {
+            FieldValues.write(out, global.value());
+        }
+    }
+
+    private static void writeSettings(RecordWriter out, DefinitionChange.SetVhostSettings change) {
+        VhostSettings settings = change.settings();
+        if (settings == null) {
+            out.putByte(DELETE_PARAMETER);
+            writeNamed(out, change.vhost(), ReservedNames.SETTINGS_COMPONENT);
+            out.putText(ReservedNames.SETTINGS);
+        } else {
+            out.putByte(PUT_PARAMETER);
+            Records.write(out, InternalCodec.stored(change.vhost(), settings));
+        }
     }
 
     /**
@@ -79,7 +118,7 @@ public final class ChangeCodec {
     /** The same for a change that release 0.1.0 has written. */
     public static DefinitionChange readFormatOne(RecordReader in) {
         int tag = in.getByte();
-        return tag == PUT_PARAMETER ? new PutParameter(Records.parameterOfFormatOne(in)) : read(in, tag);
+        return tag == PUT_PARAMETER ? InternalCodec.put(Records.parameterOfFormatOne(in)) : read(in, tag);
     }
 
     private static DefinitionChange read(RecordReader in, int tag) {
@@ -95,7 +134,7 @@ public final class ChangeCodec {
     }
 
     private static <C extends DefinitionChange> void form(
-            int tag, Class<C> type, BiConsumer<RecordWriter, C> write, Function<RecordReader, C> read) {
+            int tag, Class<C> type, BiConsumer<RecordWriter, C> write, Function<RecordReader, DefinitionChange> read) {
         Layout<C> form = new Layout<>(tag, write, read);
         BY_TAG.put(tag, form);
         BY_CLASS.put(type, form);
@@ -166,28 +205,28 @@ public final class ChangeCodec {
                 PUT_PARAMETER,
                 PutParameter.class,
                 (out, c) -> Records.write(out, c.parameter()),
-                in -> new PutParameter(Records.parameter(in)));
+                in -> InternalCodec.put(Records.parameter(in)));
         form(
-                25,
+                DELETE_PARAMETER,
                 DeleteParameter.class,
                 (out, c) -> {
                     writeNamed(out, c.vhost(), c.component());
                     out.putText(c.name());
                 },
-                in -> new DeleteParameter(vhost(in), in.getText(), in.getText()));
+                in -> InternalCodec.delete(vhost(in), in.getText(), in.getText()));
         form(
-                26,
+                PUT_GLOBAL,
                 PutGlobalParameter.class,
                 (out, c) -> {
                     out.putText(c.name());
                     FieldValues.write(out, c.value());
                 },
-                in -> new PutGlobalParameter(in.getText(), Records.present(in)));
+                in -> InternalCodec.global(in.getText(), Records.present(in)));
         form(
-                27,
+                DELETE_GLOBAL,
                 DeleteGlobalParameter.class,
                 (out, c) -> out.putText(c.name()),
-                in -> new DeleteGlobalParameter(in.getText()));
+                in -> InternalCodec.global(in.getText(), null));
     }
 
     private static void topology() {

@@ -145,6 +145,10 @@ public sealed interface DefinitionChange {
 
     /** Creates or replaces a parameter of a vhost. */
     record PutParameter(ParameterDefinition parameter) implements DefinitionChange {
+        public PutParameter {
+            ReservedNames.refuseIf(ReservedNames.has(parameter.component(), parameter.name()), parameter.component());
+        }
+
         @Override
         public Outcome perform(ImageEdit edit) {
             return SettingRules.putParameter(edit, parameter);
@@ -153,6 +157,10 @@ public sealed interface DefinitionChange {
 
     /** Deletes a parameter of a vhost. */
     record DeleteParameter(VhostName vhost, String component, String name) implements DefinitionChange {
+        public DeleteParameter {
+            ReservedNames.refuseIf(ReservedNames.has(component, name), component);
+        }
+
         @Override
         public Outcome perform(ImageEdit edit) {
             return SettingRules.deleteParameter(edit, this);
@@ -161,6 +169,10 @@ public sealed interface DefinitionChange {
 
     /** Creates or replaces a parameter of the cluster. Its value is a JSON value. */
     record PutGlobalParameter(String name, Object value) implements DefinitionChange {
+        public PutGlobalParameter {
+            ReservedNames.refuseIf(ReservedNames.hasGlobal(name), name);
+        }
+
         @Override
         public Outcome perform(ImageEdit edit) {
             return SettingRules.putGlobalParameter(edit, this);
@@ -169,9 +181,57 @@ public sealed interface DefinitionChange {
 
     /** Deletes a parameter of the cluster. */
     record DeleteGlobalParameter(String name) implements DefinitionChange {
+        public DeleteGlobalParameter {
+            ReservedNames.refuseIf(ReservedNames.hasGlobal(name), name);
+        }
+
         @Override
         public Outcome perform(ImageEdit edit) {
             return SettingRules.deleteGlobalParameter(edit, name);
+        }
+    }
+
+    /** A change of the {@link InternalState}. */
+    sealed interface Internal extends DefinitionChange {}
+
+    /** Switches a feature flag on. Only an operator of release 0.2.0 could switch one off. */
+    record SetFeatureFlag(String flag, boolean isOn) implements Internal {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            String current = edit.internal.featureFlags().contains(flag) ? flag : null;
+            return SettingRules.setInternal(edit, current, isOn ? flag : null, edit.internal.withFlag(flag, isOn));
+        }
+    }
+
+    /** Records the release that a node runs, or with null forgets it. */
+    record SetRelease(String node, InternalState.@Nullable Release release) implements Internal {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return SettingRules.setInternal(
+                    edit, edit.internal.releases().get(node), release, edit.internal.withRelease(node, release));
+        }
+    }
+
+    /** Starts or changes the migration, or with null ends it. */
+    record SetMigration(@Nullable Migration migration) implements Internal {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return SettingRules.setInternal(
+                    edit, edit.internal.migration(), migration, edit.internal.withMigration(migration));
+        }
+    }
+
+    /** Replaces the settings of a vhost, or with null resets them. */
+    record SetVhostSettings(VhostName vhost, @Nullable VhostSettings settings) implements Internal {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            return edit.vhosts.containsKey(vhost)
+                    ? SettingRules.setInternal(
+                            edit,
+                            edit.internal.vhostSettings().get(vhost),
+                            settings,
+                            edit.internal.withSettings(vhost, settings))
+                    : AccessRules.noVhost(vhost);
         }
     }
 

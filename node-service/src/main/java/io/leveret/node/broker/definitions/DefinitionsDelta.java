@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param isReload true after an image was installed as a whole: nothing is listed and everything may differ
  * @param policies vhosts whose policies or operator policies changed
  * @param access users who changed, or whose permissions or topic permissions changed
- * @param hasParameters vhost or global parameters, or limits, changed
+ * @param hasParameters vhost or global parameters, limits, or the internal state changed
  */
 public record DefinitionsDelta(
         boolean isReload,

@@ -11,6 +11,7 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -18,6 +19,7 @@ import io.leveret.node.broker.definitions.BindingOrder.Target;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +46,10 @@ public final class DefinitionsImage {
     final TreePMap<VhostName, TreePMap<String, PolicyDefinition>> operatorPolicies;
     final TreePMap<VhostName, TreePMap<ParameterKey, ParameterDefinition>> parameters;
     final TreePMap<String, Object> globalParameters;
+    final InternalState internal;
     final TreePMap<VhostName, TreePMap<String, ExchangeDefinition>> exchanges;
     final TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues;
+    final TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues;
     final TreePMap<QueueName, QueueOwner> owners;
     final TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource;
     final TreePMap<Target, TreePSet<BindingDefinition>> byDestination;
@@ -60,8 +64,10 @@ public final class DefinitionsImage {
         this.operatorPolicies = edit.operatorPolicies;
         this.parameters = edit.parameters;
         this.globalParameters = edit.globalParameters;
+        this.internal = edit.internal;
         this.exchanges = edit.exchanges;
         this.queues = edit.queues;
+        this.internalQueues = edit.internalQueues;
         this.owners = edit.owners;
         this.bySource = edit.bySource;
         this.byDestination = edit.byDestination;
@@ -100,6 +106,12 @@ public final class DefinitionsImage {
 
     public @Nullable UserDefinition user(UserName name) {
         return users.get(name);
+    }
+
+    /** Whether the user exists, and has this tag. */
+    public boolean hasTag(UserName name, String tag) {
+        UserDefinition user = users.get(name);
+        return user != null && user.tags().contains(tag);
     }
 
     /** All users by name. */
@@ -159,6 +171,14 @@ public final class DefinitionsImage {
         return globalParameters;
     }
 
+    public InternalState internal() {
+        return internal;
+    }
+
+    public VhostSettings vhostSettings(VhostName vhost) {
+        return internal.vhostSettings().getOrDefault(vhost, VhostSettings.DEFAULT);
+    }
+
     public @Nullable ExchangeDefinition exchange(ExchangeName name) {
         return in(exchanges, name.vhost()).get(name.value());
     }
@@ -169,12 +189,23 @@ public final class DefinitionsImage {
     }
 
     public @Nullable QueueDefinition queue(QueueName name) {
-        return in(queues, name.vhost()).get(name.value());
+        return in(QueueKind.of(name).isInternal() ? internalQueues : queues, name.vhost())
+                .get(name.value());
     }
 
-    /** The queues of a vhost by name. */
+    /** The ordinary queues of a vhost by name. */
     public SortedMap<String, QueueDefinition> queues(VhostName vhost) {
         return in(queues, vhost);
+    }
+
+    /** The internal queues of a vhost by name. */
+    public SortedMap<String, QueueDefinition> internalQueues(VhostName vhost) {
+        return in(internalQueues, vhost);
+    }
+
+    /** The queues of all kinds, for what concerns their replicas and policies. */
+    public SortedMap<String, QueueDefinition> allQueues(VhostName vhost) {
+        return in(queues, vhost).plusAll(in(internalQueues, vhost));
     }
 
     /** The owner of an exclusive queue; null for other or unknown queues. */
@@ -188,7 +219,7 @@ public final class DefinitionsImage {
     }
 
     /** The bindings with this exchange as source. The implicit bindings of the default exchange are not included. */
-    public Set<BindingDefinition> bindingsFrom(ExchangeName source) {
+    public NavigableSet<BindingDefinition> bindingsFrom(ExchangeName source) {
         return from(source);
     }
 

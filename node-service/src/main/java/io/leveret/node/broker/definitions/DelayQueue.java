@@ -4,6 +4,7 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import java.util.Map;
 
 /**
@@ -15,8 +16,10 @@ public final class DelayQueue {
     /** The exchange type. */
     public static final String TYPE = "x-delayed-message";
 
-    private static final String PREFIX = "amq.delayed.";
-    private static final String MARK = "x-leveret-delays";
+    /** Release 0.3.0 tells a delay queue by this argument, so the queue has it, and no client may give it. */
+    public static final String MARK = "x-leveret-delays";
+
+    private static final String PREFIX = QueueKind.DELAY_PREFIX;
 
     private DelayQueue() {}
 
@@ -52,11 +55,11 @@ public final class DelayQueue {
     }
 
     public static boolean isOne(QueueDefinition queue) {
-        return isOne(queue.arguments());
+        return queue.kind() == QueueKind.DELAY;
     }
 
-    /** Whether a queue with these arguments is for delays. Then each message leaves it at its own time. */
-    public static boolean isOne(Map<String, Object> arguments) {
-        return Boolean.TRUE.equals(arguments.get(MARK));
+    /** Whether release 0.3.0 takes the queue for a delay queue. It let clients declare any queue with the mark. */
+    static boolean isMarked(QueueDefinition queue) {
+        return Boolean.TRUE.equals(queue.arguments().get(MARK));
     }
 }

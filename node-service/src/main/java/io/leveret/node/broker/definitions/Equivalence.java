@@ -3,10 +3,12 @@ package io.leveret.node.broker.definitions;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,14 +92,30 @@ public final class Equivalence {
             return null;
         }
         if (now != null && then != null) {
-            return sentence(name, what, String.valueOf(then), String.valueOf(now));
+            return sentence(name, what, text(then), text(now));
         }
         return "inequivalent arg '" + name + "'" + what + ": received " + described(then) + " but current is "
                 + described(now);
     }
 
     private static String described(@Nullable Object value) {
-        return value == null ? "none" : "the value '" + value + "' of type '" + typeName(value) + "'";
+        return value == null ? "none" : "the value '" + text(value) + "' of type '" + typeName(value) + "'";
+    }
+
+    /** The metadata keep a refusal, so its text has nothing that differs between nodes: no address and no time zone. */
+    private static String text(@Nullable Object value) {
+        if (value instanceof byte[] bytes) {
+            return new String(bytes, StandardCharsets.UTF_8);
+        } else if (value instanceof Date time) {
+            return time.toInstant().toString();
+        } else if (value instanceof List<?> list) {
+            return list.stream().map(Equivalence::text).toList().toString();
+        } else if (value instanceof Map<?, ?> table) {
+            Map<String, String> sorted = new TreeMap<>();
+            table.forEach((key, each) -> sorted.put(String.valueOf(key), text(each)));
+            return sorted.toString();
+        }
+        return String.valueOf(value);
     }
 
     private static boolean isSame(@Nullable Object a, @Nullable Object b) {

@@ -3,12 +3,13 @@ package io.leveret.node.broker.definitions;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
-import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage.TopicKey;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -36,13 +37,16 @@ public final class ImageCodec {
         nested(out, image.topicPermissions, Records::write);
         nested(out, image.policies, Records::write);
         nested(out, image.operatorPolicies, Records::write);
-        nested(out, image.parameters, Records::write);
-        all(out, image.globalParameters.entrySet(), (to, entry) -> {
-            to.putText(entry.getKey());
-            FieldValues.write(to, entry.getValue());
+        all(out, InternalCodec.storedParameters(image), Records::write);
+        all(out, InternalCodec.storedGlobals(image), (to, global) -> {
+            to.putText(global.name());
+            FieldValues.write(to, global.value());
         });
         nested(out, image.exchanges, Records::write);
-        nested(out, image.queues, (to, queue) -> {
+        List<QueueDefinition> queues = image.vhosts.keySet().stream()
+                .flatMap(vhost -> image.allQueues(vhost).values().stream())
+                .toList();
+        all(out, queues, (to, queue) -> {
             Records.write(to, queue);
             Records.write(to, image.owners.get(queue.name()));
         });
@@ -99,14 +103,8 @@ public final class ImageCodec {
                 in,
                 Records::policy,
                 each -> edit.operatorPolicies = ImageEdit.plus(edit.operatorPolicies, each.vhost(), each.name(), each));
-        all(in, parameter, each -> {
-            ParameterKey key = new ParameterKey(each.component(), each.name());
-            edit.parameters = ImageEdit.plus(edit.parameters, each.vhost(), key, each);
-        });
-        all(
-                in,
-                from -> Map.entry(from.getText(), Records.present(from)),
-                each -> edit.globalParameters = edit.globalParameters.plus(each.getKey(), each.getValue()));
+        all(in, parameter, each -> InternalCodec.put(each).perform(edit));
+        all(in, from -> InternalCodec.global(from.getText(), Records.present(from)), each -> each.perform(edit));
         all(in, Records::exchange, edit::addExchange);
         edit.completePredeclared();
         all(

@@ -11,13 +11,16 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.DefinitionsImage.TopicKey;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +43,10 @@ final class ImageEdit {
     TreePMap<VhostName, TreePMap<String, PolicyDefinition>> operatorPolicies = TreePMap.empty();
     TreePMap<VhostName, TreePMap<ParameterKey, ParameterDefinition>> parameters = TreePMap.empty();
     TreePMap<String, Object> globalParameters = TreePMap.empty();
+    InternalState internal = InternalState.EMPTY;
     TreePMap<VhostName, TreePMap<String, ExchangeDefinition>> exchanges = TreePMap.empty();
     TreePMap<VhostName, TreePMap<String, QueueDefinition>> queues = TreePMap.empty();
+    TreePMap<VhostName, TreePMap<String, QueueDefinition>> internalQueues = TreePMap.empty();
     TreePMap<QueueName, QueueOwner> owners = TreePMap.empty();
     TreePMap<ExchangeName, TreePSet<BindingDefinition>> bySource = TreePMap.empty();
     TreePMap<Target, TreePSet<BindingDefinition>> byDestination = TreePMap.empty();
@@ -54,6 +59,9 @@ final class ImageEdit {
     private final List<QueueDefinition> queuesDeleted = new ArrayList<>();
     private final List<BindingDefinition> bindingsAdded = new ArrayList<>();
     private final List<BindingDefinition> bindingsRemoved = new ArrayList<>();
+    /** Auto-delete exchanges that have lost their last binding. A chain of them can be deeper than any stack. */
+    private final Deque<ExchangeName> unbound = new ArrayDeque<>();
+
     final Set<VhostName> policiesChanged = new LinkedHashSet<>();
     final Set<UserName> accessChanged = new LinkedHashSet<>();
     boolean hasParameters;
@@ -71,8 +79,10 @@ final class ImageEdit {
         operatorPolicies = from.operatorPolicies;
         parameters = from.parameters;
         globalParameters = from.globalParameters;
+        internal = from.internal;
         exchanges = from.exchanges;
         queues = from.queues;
+        internalQueues = from.internalQueues;
         owners = from.owners;
         bySource = from.bySource;
         byDestination = from.byDestination;
@@ -114,7 +124,7 @@ final class ImageEdit {
     }
 
     void deleteVhost(VhostName name) {
-        DefinitionsImage.in(queues, name).values().forEach(queue -> deleteQueue(queue.name()));
+        in(queues, name).plusAll(in(internalQueues, name)).values().forEach(queue -> deleteQueue(queue.name()));
         // The deletion of an earlier exchange may have deleted this one, too.
         for (ExchangeDefinition exchange : DefinitionsImage.in(exchanges, name).values()) {
             deleteExchange(exchange.name());
@@ -130,6 +140,7 @@ final class ImageEdit {
         policies = policies.minus(name);
         operatorPolicies = operatorPolicies.minus(name);
         parameters = parameters.minus(name);
+        internal = internal.withSettings(name, null);
         vhosts = vhosts.minus(name);
         vhostsDeleted.add(name);
     }
@@ -155,12 +166,17 @@ final class ImageEdit {
 
     @Nullable
     QueueDefinition queue(QueueName name) {
-        return in(queues, name.vhost()).get(name.value());
+        return queuesLike(name.vhost(), name.value()).get(name.value());
+    }
+
+    /** The ordinary or the internal queues of a vhost, as the name says. */
+    private TreePMap<String, QueueDefinition> queuesLike(VhostName vhost, String name) {
+        return in(QueueKind.of(name).isInternal() ? internalQueues : queues, vhost);
     }
 
     boolean exists(Target target) {
         return target.kind() == Kind.QUEUE
-                ? in(queues, target.vhost()).containsKey(target.name())
+                ? queuesLike(target.vhost(), target.name()).containsKey(target.name())
                 : in(exchanges, target.vhost()).containsKey(target.name());
     }
 
@@ -171,21 +187,37 @@ final class ImageEdit {
 
     /** Deletes an exchange with all its bindings, and auto-delete exchanges that thereby lose their last binding. */
     void deleteExchange(ExchangeName name) {
+        dropExchange(name);
+        dropUnbound();
+    }
+
+    private void dropUnbound() {
+        for (ExchangeName next = unbound.poll(); next != null; next = unbound.poll()) {
+            dropExchange(next);
+        }
+    }
+
+    private void dropExchange(ExchangeName name) {
         ExchangeDefinition exchange = exchange(name);
         if (exchange == null) {
             return;
         }
         exchanges = minus(exchanges, name.vhost(), name.value());
         exchangesDeleted.add(exchange);
-        bindingsFrom(name).forEach(this::removeBinding);
-        bindingsTo(Target.of(name)).forEach(this::removeBinding);
+        bindingsFrom(name).forEach(this::dropBinding);
+        bindingsTo(Target.of(name)).forEach(this::dropBinding);
         if (DelayQueue.isNeededBy(exchange)) {
-            deleteQueue(DelayQueue.name(name));
+            dropQueue(DelayQueue.name(name));
         }
     }
 
     void addQueue(QueueDefinition queue, @Nullable QueueOwner owner) {
-        queues = plus(queues, queue.name().vhost(), queue.name().value(), queue);
+        if (queue.kind().isInternal()) {
+            internalQueues =
+                    plus(internalQueues, queue.name().vhost(), queue.name().value(), queue);
+        } else {
+            queues = plus(queues, queue.name().vhost(), queue.name().value(), queue);
+        }
         if (owner != null) {
             owners = owners.plus(queue.name(), owner);
         }
@@ -198,14 +230,21 @@ final class ImageEdit {
      * @return false if there is no such queue
      */
     boolean deleteQueue(QueueName name) {
+        boolean wasThere = dropQueue(name);
+        dropUnbound();
+        return wasThere;
+    }
+
+    private boolean dropQueue(QueueName name) {
         QueueDefinition queue = queue(name);
         if (queue == null) {
             return false;
         }
         queues = minus(queues, name.vhost(), name.value());
+        internalQueues = minus(internalQueues, name.vhost(), name.value());
         owners = owners.minus(name);
         queuesDeleted.add(queue);
-        bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::removeBinding);
+        bindingsTo(new Target(name.vhost(), Kind.QUEUE, name.value())).forEach(this::dropBinding);
         return true;
     }
 
@@ -240,6 +279,12 @@ final class ImageEdit {
      * @return false if there is no such binding
      */
     boolean removeBinding(BindingDefinition binding) {
+        boolean wasThere = dropBinding(binding);
+        dropUnbound();
+        return wasThere;
+    }
+
+    private boolean dropBinding(BindingDefinition binding) {
         TreePSet<BindingDefinition> from = bindingsFrom(binding.source());
         if (!from.contains(binding)) {
             return false;
@@ -252,7 +297,7 @@ final class ImageEdit {
         bindingsRemoved.add(binding);
         ExchangeDefinition source = exchange(binding.source());
         if (source != null && source.isAutoDelete() && fromLeft.isEmpty()) {
-            deleteExchange(source.name());
+            unbound.add(source.name());
         }
         return true;
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
@@ -9,11 +10,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +33,7 @@ public final class PolicyMatcher {
             .reversed()
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
+    private final Consumer<String> warnings;
     private final List<Row> policies;
     private final List<Row> operatorPolicies;
 
@@ -37,11 +45,48 @@ public final class PolicyMatcher {
     /**
      * Compiles the policies of one vhost.
      *
-     * @param policies those with an invalid pattern match nothing
+     * @param policies those that cannot be used match nothing: see {@link PolicyFaults}
      */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
-        this.policies = rows(policies);
-        this.operatorPolicies = rows(operatorPolicies);
+        this(policies, operatorPolicies, warning -> {});
+    }
+
+    /** @param warnings hears once of each policy whose pattern is too costly for a name */
+    PolicyMatcher(
+            Collection<PolicyDefinition> policies,
+            Collection<PolicyDefinition> operatorPolicies,
+            Consumer<String> warnings) {
+        this(warnings, with(List.of(), policies), with(List.of(), operatorPolicies));
+    }
+
+    private PolicyMatcher(Consumer<String> warnings, List<Row> policies, List<Row> operatorPolicies) {
+        this.warnings = warnings;
+        this.policies = policies;
+        this.operatorPolicies = operatorPolicies;
+    }
+
+    /** The matcher after a change. Only the added policies are compiled. */
+    PolicyMatcher after(PolicyDifference ofPolicies, PolicyDifference ofOperatorPolicies) {
+        return new PolicyMatcher(
+                warnings,
+                with(without(policies, ofPolicies.removed()), ofPolicies.added()),
+                with(without(operatorPolicies, ofOperatorPolicies.removed()), ofOperatorPolicies.added()));
+    }
+
+    /** The queues of a vhost whose policy may differ between two images: those that a changed policy matches or matched. */
+    public static List<QueueDefinition> queuesAffected(
+            DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
+        List<PolicyDefinition> changed = new ArrayList<>();
+        for (PolicyDifference each : List.of(
+                PolicyDifference.between(before.policies(vhost), after.policies(vhost)),
+                PolicyDifference.between(before.operatorPolicies(vhost), after.operatorPolicies(vhost)))) {
+            changed.addAll(each.removed());
+            changed.addAll(each.added());
+        }
+        PolicyMatcher matcher = new PolicyMatcher(changed, List.of());
+        return after.allQueues(vhost).values().stream()
+                .filter(queue -> !matcher.matchingQueue(queue).isEmpty())
+                .toList();
     }
 
     /**
@@ -49,12 +94,14 @@ public final class PolicyMatcher {
      * EffectivePolicy#mirroring}.
      */
     public EffectivePolicy forQueue(QueueDefinition queue) {
-        if (DelayQueue.isOne(queue)) {
+        if (DelayQueue.isOne(queue) && DelayQueue.isMarked(queue)) {
             // A limit for ordinary queues would end delays early.
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
-        if (queue.isQuorum()) {
-            EffectivePolicy effective = effective(queue.name().value(), Row::isForQuorumQueues);
+        // The mirroring decides who leads next, so it must be the same in all releases that apply the log.
+        if (queue.isQuorum() || DelayQueue.isMarked(queue)) {
+            EffectivePolicy effective = effective(
+                    queue.name().value(), queue.isQuorum() ? Row::isForQuorumQueues : Row::isForClassicQueues);
             return new EffectivePolicy(
                     effective.policy(),
                     effective.operatorPolicy(),
@@ -85,7 +132,7 @@ public final class PolicyMatcher {
         List<PolicyDefinition> matching = new ArrayList<>();
         for (Row row : policies) {
             boolean isCovered = queue.isQuorum() ? row.isForQuorumQueues() : row.isForClassicQueues();
-            if (isCovered && row.pattern.isIn(queue.name().value())) {
+            if (isCovered && matches(row, queue.name().value())) {
                 matching.add(row.policy);
             }
         }
@@ -100,24 +147,43 @@ public final class PolicyMatcher {
         return merged.computeIfAbsent(names, first -> EffectivePolicy.merge(policy, operatorPolicy));
     }
 
-    private static @Nullable PolicyDefinition first(List<Row> rows, String name, Predicate<Row> covers) {
+    private @Nullable PolicyDefinition first(List<Row> rows, String name, Predicate<Row> covers) {
         for (Row row : rows) {
-            if (covers.test(row) && row.pattern.isIn(name)) {
+            if (covers.test(row) && matches(row, name)) {
                 return row.policy;
             }
         }
         return null;
     }
 
-    private static List<Row> rows(Collection<PolicyDefinition> policies) {
-        List<Row> rows = new ArrayList<>();
-        for (PolicyDefinition policy : policies.stream().sorted(BEST_FIRST).toList()) {
+    private boolean matches(Row row, String name) {
+        Optional<Boolean> isFound = row.pattern.search(name);
+        if (isFound.isEmpty() && !row.hasWarned.getAndSet(true)) {
+            warnings.accept("policy '" + row.policy.name() + "' of vhost '" + row.policy.vhost() + "': "
+                    + PolicyFaults.tooCostly(name));
+        }
+        return isFound.orElse(false);
+    }
+
+    private static List<Row> without(List<Row> known, List<PolicyDefinition> removed) {
+        if (removed.isEmpty()) {
+            return known;
+        }
+        Set<String> names = removed.stream().map(PolicyDefinition::name).collect(Collectors.toSet());
+        return known.stream().filter(row -> !names.contains(row.policy.name())).toList();
+    }
+
+    private static List<Row> with(List<Row> known, Collection<PolicyDefinition> added) {
+        List<Row> rows = new ArrayList<>(known);
+        for (PolicyDefinition policy : added) {
             try {
                 boolean isForClassicQueues = policy.applyTo().coversClassicQueues()
                         && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
-                rows.add(new Row(policy, BoundedPattern.compile(policy.pattern()), isForClassicQueues));
+                Row row = new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues, new AtomicBoolean());
+                int place = Collections.binarySearch(rows, row, Comparator.comparing(Row::policy, BEST_FIRST));
+                rows.add(place < 0 ? -place - 1 : place, row);
             } catch (IllegalArgumentException e) {
-                // The pattern is invalid here, and was valid in another version. It matches nothing.
+                // Another version has accepted the policy.
                 continue;
             }
         }
@@ -130,7 +196,8 @@ public final class PolicyMatcher {
     }
 
     /** A policy with its compiled pattern. */
-    private record Row(PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues) {
+    private record Row(
+            PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues, AtomicBoolean hasWarned) {
         boolean isForQuorumQueues() {
             return policy.applyTo().coversQuorumQueues();
         }

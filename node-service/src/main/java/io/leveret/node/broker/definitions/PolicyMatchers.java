@@ -4,16 +4,33 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
- * Compiled policies. They are compiled again when a policy of their vhost changes. Any thread. Bound: one entry per
- * vhost.
+ * Compiled policies. Each is compiled once, until it changes. Any thread. Bound: one entry for each vhost with policies,
+ * and as many again for deleted ones.
  */
 public final class PolicyMatchers {
     private final Map<VhostName, Compiled> byVhost = new ConcurrentHashMap<>();
+
+    private final Compiled none;
+
+    public PolicyMatchers() {
+        this(warning -> {});
+    }
+
+    /** @param warnings hears of policies whose pattern is too costly for a name, once for each of them */
+    public PolicyMatchers(Consumer<String> warnings) {
+        this.none = new Compiled(
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap(),
+                new PolicyMatcher(List.of(), List.of(), warnings));
+    }
 
     private record Compiled(
             SortedMap<String, PolicyDefinition> policies,
@@ -31,18 +48,29 @@ public final class PolicyMatchers {
     }
 
     private PolicyMatcher matcher(DefinitionsImage image, VhostName vhost) {
+        if (byVhost.size() > 2 * image.vhosts().size()) {
+            byVhost.keySet().removeIf(each -> image.vhost(each) == null);
+        }
         SortedMap<String, PolicyDefinition> policies = image.policies(vhost);
         SortedMap<String, PolicyDefinition> operatorPolicies = image.operatorPolicies(vhost);
-        Compiled compiled = byVhost.get(vhost);
-        // Images share unchanged parts, so this nearly always compares a map with itself.
-        if (compiled == null
-                || !compiled.policies().equals(policies)
-                || !compiled.operatorPolicies().equals(operatorPolicies)) {
-            compiled = new Compiled(
-                    policies, operatorPolicies, new PolicyMatcher(policies.values(), operatorPolicies.values()));
-            byVhost.keySet().retainAll(image.vhosts().keySet());
-            byVhost.put(vhost, compiled);
+        if (policies.isEmpty() && operatorPolicies.isEmpty()) {
+            byVhost.remove(vhost);
+            return none.matcher();
         }
-        return compiled.matcher();
+        Compiled known = byVhost.getOrDefault(vhost, none);
+        if (isSame(known.policies(), policies) && isSame(known.operatorPolicies(), operatorPolicies)) {
+            return known.matcher();
+        }
+        PolicyMatcher matcher = known.matcher()
+                .after(
+                        PolicyDifference.between(known.policies(), policies),
+                        PolicyDifference.between(known.operatorPolicies(), operatorPolicies));
+        byVhost.put(vhost, new Compiled(policies, operatorPolicies, matcher));
+        return matcher;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // images share unchanged parts
+    private static boolean isSame(SortedMap<String, PolicyDefinition> a, SortedMap<String, PolicyDefinition> b) {
+        return a == b || (a.isEmpty() && b.isEmpty());
     }
 }

@@ -9,8 +9,10 @@ import io.leveret.node.broker.definitions.DefinitionChange.DeleteParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
 import io.leveret.node.broker.definitions.DefinitionsImage.ParameterKey;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** The rules of changes to policies and parameters. */
+/** The rules of changes to policies, parameters and the internal state. */
 final class SettingRules {
     private SettingRules() {}
 
@@ -99,6 +101,16 @@ final class SettingRules {
         edit.globalParameters = edit.globalParameters.minus(name);
         edit.hasParameters = true;
         return Outcome.DELETED;
+    }
+
+    /** Replaces one part of the internal state, with the outcome that older releases have for its stored form. */
+    static <T> Outcome setInternal(ImageEdit edit, @Nullable T current, @Nullable T wanted, InternalState next) {
+        if (Objects.equals(current, wanted)) {
+            return wanted == null ? Outcome.refused(RefusalKind.NOT_FOUND, "it is not set") : Outcome.UNCHANGED;
+        }
+        edit.internal = next;
+        edit.hasParameters = true;
+        return wanted == null ? Outcome.DELETED : current == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
     private static Outcome missing(String what, VhostName vhost, String name) {

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class TopologyRules {
     private static final ParameterKey VHOST_LIMITS = new ParameterKey("vhost-limits", "limits");
 
+    private static final String INTERNAL_QUEUES_FLAG = "internal_queues";
+
     private TopologyRules() {}
 
     static Outcome declareExchange(ImageEdit edit, ExchangeDefinition exchange) {
@@ -99,7 +101,7 @@ final class TopologyRules {
                     : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);
         }
         long limit = queuesMax(edit, vhost);
-        if (limit >= 0 && in(edit.queues, vhost).size() >= limit) {
+        if (limit >= 0 && isOverLimit(edit, queue, limit)) {
             return Outcome.refused(
                     RefusalKind.PRECONDITION_FAILED,
                     "cannot declare queue '" + queue.name().value() + "': queue limit in vhost '" + vhost + "' ("
@@ -107,6 +109,15 @@ final class TopologyRules {
         }
         edit.addQueue(queue, change.owner());
         return Outcome.CREATED;
+    }
+
+    /** Release 0.3.0 counts internal queues, too. The flag marks the entry of the log from which no node does. */
+    private static boolean isOverLimit(ImageEdit edit, QueueDefinition queue, long limit) {
+        VhostName vhost = queue.name().vhost();
+        int ordinary = in(edit.queues, vhost).size();
+        return edit.internal.featureFlags().contains(INTERNAL_QUEUES_FLAG)
+                ? !queue.kind().isInternal() && ordinary >= limit
+                : ordinary + in(edit.internalQueues, vhost).size() >= limit;
     }
 
     static Outcome deleteQueue(ImageEdit edit, QueueName name) {

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,17 +18,13 @@ public final class DefinitionEvents {
 
     private final BrokerEvents events;
     private final Executor executor;
-    private final Predicate<String> hidden;
+
     private final AtomicLong dropped = new AtomicLong();
 
-    /**
-     * @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue
-     * @param hidden names of global parameters that have no events
-     */
-    public DefinitionEvents(BrokerEvents events, Executor executor, Predicate<String> hidden) {
+    /** @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue */
+    public DefinitionEvents(BrokerEvents events, Executor executor) {
         this.events = events;
         this.executor = executor;
-        this.hidden = hidden;
     }
 
     /** This node has proposed the change, and it has taken effect. */
@@ -47,19 +42,15 @@ public final class DefinitionEvents {
     }
 
     private void publish(AuthoredChange change) {
-        of(change, hidden).forEach(each -> events.publish(each.kind(), each.fields()));
+        of(change).forEach(each -> events.publish(each.kind(), each.fields()));
         long lost = dropped.getAndSet(0);
         if (lost > 0) {
             LOG.warn("the events of {} changed definitions were dropped", lost);
         }
     }
 
-    /**
-     * The events of a change.
-     *
-     * @param hidden names of global parameters that have no events
-     */
-    static List<BrokerEvent> of(AuthoredChange change, Predicate<String> hidden) {
+    /** The events of a change. */
+    static List<BrokerEvent> of(AuthoredChange change) {
         EventList list = new EventList(change.author());
         SettingEvents settings = new SettingEvents(list, change.before(), change.after());
         AccessEvents access = new AccessEvents(list, change.before(), change.after());
@@ -69,7 +60,7 @@ public final class DefinitionEvents {
         settings.ofPolicies(change.delta().policies());
         if (change.delta().hasParameters()) {
             access.ofLimits();
-            settings.ofParameters(hidden);
+            settings.ofParameters();
         }
         change.delta().vhostsDeleted().forEach(each -> list.add("vhost.deleted", Map.of("name", each.value())));
         return list.all();

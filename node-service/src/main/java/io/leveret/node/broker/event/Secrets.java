@@ -1,9 +1,9 @@
 package io.leveret.node.broker.event;
 
+import io.leveret.model.UriPasswords;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,18 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class Secrets {
     private static final String HIDDEN = "(hidden)";
 
-    /** The password may itself have any character but a space, so it ends at the last @ of the word. */
-    private static final Pattern IN_URI = Pattern.compile("(://[^\\s:/@]*:)\\S*@");
-
-    private static final Pattern IN_QUERY = Pattern.compile("([?&]password=)[^&\\s]*");
-
     private Secrets() {}
 
     /** The same JSON value without passwords. */
     static @Nullable Object hiddenIn(@Nullable Object value) {
         if (value instanceof String text) {
-            String shown = IN_URI.matcher(text).replaceAll("$1" + HIDDEN + "@");
-            return IN_QUERY.matcher(shown).replaceAll("$1" + HIDDEN);
+            return UriPasswords.hiddenIn(text, HIDDEN);
         } else if (value instanceof List<?> list) {
             return list.stream().<@Nullable Object>map(Secrets::hiddenIn).toList();
         } else if (value instanceof Map<?, ?> map) {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The events of vhosts, policies and parameters. */
@@ -40,8 +39,8 @@ final class SettingEvents {
         if (delta.equals(DefinitionsDelta.NONE) || delta.hasParameters()) {
             for (VhostDefinition each : after.vhosts().values()) {
                 VhostDefinition was = before.vhost(each.name());
-                boolean isSame = each.equals(was)
-                        && VhostSettings.of(before, each.name()).equals(VhostSettings.of(after, each.name()));
+                boolean isSame =
+                        each.equals(was) && before.vhostSettings(each.name()).equals(after.vhostSettings(each.name()));
                 if (was != null && !isSame) {
                     events.add("vhost.updated", fields(each.name()));
                 }
@@ -51,7 +50,7 @@ final class SettingEvents {
 
     private Map<String, Object> fields(VhostName name) {
         VhostDefinition vhost = after.vhost(name);
-        VhostSettings settings = VhostSettings.of(after, name);
+        VhostSettings settings = after.vhostSettings(name);
         String queueType = settings.defaultQueueType();
         return Map.of(
                 "name", name.value(),
@@ -102,14 +101,14 @@ final class SettingEvents {
                 "definition", policy.definition());
     }
 
-    /** Parameters of vhosts and of the cluster. @param hidden names of global parameters that have no events */
-    void ofParameters(Predicate<String> hidden) {
+    /** Parameters of vhosts and of the cluster.  */
+    void ofParameters() {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
             EventList.compare(
-                    shown(before, vhost),
-                    shown(after, vhost),
+                    before.parameters(vhost),
+                    after.parameters(vhost),
                     each -> List.of(each.component(), each.name()),
                     (earlier, each) -> set(each),
                     this::cleared);
@@ -118,22 +117,8 @@ final class SettingEvents {
                 before.globalParameters().entrySet(),
                 after.globalParameters().entrySet(),
                 Map.Entry::getKey,
-                (earlier, each) -> {
-                    if (!hidden.test(each.getKey())) {
-                        events.add("parameter.set", parameter(null, GLOBAL, each.getKey(), each.getValue()));
-                    }
-                },
-                each -> {
-                    if (!hidden.test(each.getKey())) {
-                        events.add("parameter.cleared", parameter(null, GLOBAL, each.getKey(), null));
-                    }
-                });
-    }
-
-    private static List<ParameterDefinition> shown(DefinitionsImage image, VhostName vhost) {
-        return image.parameters(vhost).stream()
-                .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
-                .toList();
+                (earlier, each) -> events.add("parameter.set", parameter(null, GLOBAL, each.getKey(), each.getValue())),
+                each -> events.add("parameter.cleared", parameter(null, GLOBAL, each.getKey(), null)));
     }
 
     private void set(ParameterDefinition each) {

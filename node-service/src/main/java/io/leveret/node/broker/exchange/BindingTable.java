@@ -1,6 +1,7 @@
 package io.leveret.node.broker.exchange;
 
-/** The bindings of one exchange in the form that its type needs. Immutable after it was built. */
+/** Matches messages with the bindings of one exchange, as its type says. Immutable. */
+@FunctionalInterface
 interface BindingTable {
     /** Adds the destinations of a message. */
     void match(RoutingKeys keys, Matches matches);

@@ -1,7 +1,5 @@
 package io.leveret.node.broker.exchange;
 
-import io.leveret.model.definition.BindingDefinition.Destination;
-import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.Delay;
@@ -11,19 +9,18 @@ final class DelayTable implements BindingTable {
     /** The argument of the exchange that names the inner type. */
     static final String INNER_TYPE = "x-delayed-type";
 
-    private final Destination queue;
+    private final String queue;
     private final BindingTable inner;
 
     DelayTable(ExchangeDefinition exchange, BindingTable inner) {
-        this.queue =
-                new Destination(Kind.QUEUE, DelayQueue.name(exchange.name()).value());
+        this.queue = DelayQueue.name(exchange.name()).value();
         this.inner = inner;
     }
 
     @Override
     public void match(RoutingKeys keys, Matches matches) {
         if (Delay.millis(keys.headers()) > 0) {
-            matches.add(queue);
+            matches.addQueue(queue);
         } else {
             inner.match(keys, matches);
         }

@@ -1,16 +1,19 @@
 package io.leveret.node.broker.exchange;
 
 import io.leveret.model.definition.BindingDefinition;
-import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.node.broker.definitions.BindingOrder;
 import io.leveret.node.broker.definitions.DelayQueue;
-import java.util.Collection;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange with its current bindings, prepared for routing. Immutable. */
+/**
+ * An exchange with its current bindings, prepared for routing. To prepare it costs no more than to route one message.
+ * Immutable.
+ */
 public final class Exchange {
     private static final Set<String> TYPES =
             Set.of("direct", "fanout", "topic", "headers", HashTable.TYPE, DelayQueue.TYPE);
@@ -18,22 +21,27 @@ public final class Exchange {
     private final ExchangeDefinition definition;
     private final @Nullable String alternate;
     private final BindingTable table;
-    private final boolean isSelfContained;
+    private final RouteBasis basis;
 
     /**
      * Prepares an exchange.
      *
      * @param alternate the exchange that gets messages without a match; null if there is none
-     * @param bindings the bindings with this exchange as source
+     * @param bindings the bindings with this exchange as source, in {@link BindingOrder}
      */
-    public Exchange(ExchangeDefinition definition, @Nullable String alternate, Collection<BindingDefinition> bindings) {
+    public Exchange(
+            ExchangeDefinition definition, @Nullable String alternate, NavigableSet<BindingDefinition> bindings) {
         this.definition = definition;
         this.alternate = alternate;
         this.table = definition.type().equals(DelayQueue.TYPE)
                 ? new DelayTable(definition, table(innerType(definition), definition, bindings))
                 : table(definition.type(), definition, bindings);
-        this.isSelfContained = alternate == null
-                && bindings.stream().allMatch(binding -> binding.destination().kind() == Kind.QUEUE);
+        this.basis = switch (definition.type()) {
+            case "fanout" -> RouteBasis.NOTHING;
+            case "headers", DelayQueue.TYPE -> RouteBasis.PROPERTIES;
+            default ->
+                table instanceof HashTable hash && !hash.isByRoutingKey() ? RouteBasis.PROPERTIES : RouteBasis.KEYS;
+        };
     }
 
     /** The type that decides about routing. A delayed-message exchange has one in its arguments. */
@@ -42,13 +50,14 @@ public final class Exchange {
     }
 
     private static BindingTable table(
-            String type, ExchangeDefinition definition, Collection<BindingDefinition> bindings) {
+            String type, ExchangeDefinition definition, NavigableSet<BindingDefinition> bindings) {
+        KeyIndex index = new KeyIndex(definition.name(), bindings);
         return switch (type) {
-            case "fanout" -> new FanoutTable(bindings);
-            case "topic" -> new TopicTrie(bindings);
+            case "fanout" -> (keys, matches) -> bindings.forEach(each -> matches.add(each.destination()));
+            case "topic" -> new TopicTable(index);
             case "headers" -> new HeadersTable(bindings);
             case HashTable.TYPE -> new HashTable(definition.arguments(), bindings);
-            default -> new DirectTable(bindings);
+            default -> (keys, matches) -> keys.routingKeys().forEach(key -> index.addEqual(key, matches));
         };
     }
 
@@ -91,21 +100,8 @@ public final class Exchange {
         return definition;
     }
 
-    /** Whether routing looks at the properties of a message, not only at its routing key. */
-    public boolean isByHeaders() {
-        return table instanceof HeadersTable
-                || table instanceof DelayTable
-                || (table instanceof HashTable hash && !hash.isByRoutingKey());
-    }
-
-    /** Whether routing involves no other exchange. Then a route stays valid as long as this object. */
-    public boolean isSelfContained() {
-        return isSelfContained;
-    }
-
-    @Nullable
-    String alternate() {
-        return alternate;
+    RouteBasis basis() {
+        return basis;
     }
 
     /** Adds the matches of all keys. If there are none, adds the alternate exchange. */

@@ -1,12 +1,9 @@
 package io.leveret.node.broker.exchange;
 
 import io.leveret.model.definition.BindingDefinition;
-import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.math.BigDecimal;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,32 +16,41 @@ import org.jspecify.annotations.Nullable;
  * begin with {@code x-} count only with {@code all-with-x} and {@code any-with-x}. An argument without a value matches
  * any value of the header. Numbers match when their values are equal.
  */
-final class HeadersTable implements KeyTable {
+final class HeadersTable implements BindingTable {
     private static final String X_MATCH = "x-match";
     private static final Set<String> RULES = Set.of("all", "any", "all-with-x", "any-with-x");
 
-    private final List<Row> rows;
+    private final Collection<BindingDefinition> bindings;
 
     HeadersTable(Collection<BindingDefinition> bindings) {
-        rows = bindings.stream().map(HeadersTable::row).toList();
-    }
-
-    private static Row row(BindingDefinition binding) {
-        Object rule = binding.arguments().get(X_MATCH);
-        String word = rule instanceof String text ? text : "all";
-        boolean isWithX = word.endsWith("-with-x");
-        Map<String, @Nullable Object> wanted = new HashMap<>(binding.arguments());
-        wanted.keySet().removeIf(name -> name.equals(X_MATCH) || (name.startsWith("x-") && !isWithX));
-        return new Row(binding.destination(), word.startsWith("any"), wanted);
+        this.bindings = bindings;
     }
 
     @Override
-    public void match(String routingKey, Map<String, ? extends @Nullable Object> headers, Matches matches) {
-        for (Row row : rows) {
-            if (row.fits(headers)) {
-                matches.add(row.destination);
+    public void match(RoutingKeys keys, Matches matches) {
+        for (BindingDefinition binding : bindings) {
+            if (fits(binding.arguments(), keys.headers())) {
+                matches.add(binding.destination());
             }
         }
+    }
+
+    private static boolean fits(Map<String, Object> arguments, Map<String, ? extends @Nullable Object> headers) {
+        String rule = arguments.get(X_MATCH) instanceof String text ? text : "all";
+        boolean isAny = rule.startsWith("any");
+        boolean isWithX = rule.endsWith("-with-x");
+        for (Map.Entry<String, Object> each : arguments.entrySet()) {
+            String name = each.getKey();
+            if (name.startsWith("x-") && (!isWithX || name.equals(X_MATCH))) {
+                continue;
+            }
+            boolean isFit = headers.containsKey(name)
+                    && (each.getValue() == null || isEqual(each.getValue(), headers.get(name)));
+            if (isFit == isAny) {
+                return isAny;
+            }
+        }
+        return !isAny;
     }
 
     /** The fault in the arguments of a binding to a headers exchange, as a sentence; empty if they are valid. */
@@ -81,19 +87,5 @@ final class HeadersTable implements KeyTable {
         return isFraction
                 ? (Double.isFinite(value) ? BigDecimal.valueOf(value) : BigDecimal.valueOf(Double.MAX_VALUE))
                 : BigDecimal.valueOf(number.longValue());
-    }
-
-    /** One binding. */
-    private record Row(Destination destination, boolean isAny, Map<String, @Nullable Object> wanted) {
-        boolean fits(Map<String, ? extends @Nullable Object> headers) {
-            for (Map.Entry<String, @Nullable Object> each : wanted.entrySet()) {
-                boolean isFit = headers.containsKey(each.getKey())
-                        && (each.getValue() == null || isEqual(each.getValue(), headers.get(each.getKey())));
-                if (isFit == isAny) {
-                    return isAny;
-                }
-            }
-            return !isAny;
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.leveret.node.broker.exchange;
 
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.QueueKind;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -14,13 +15,19 @@ final class Matches {
     private final Set<String> seen = new HashSet<>();
     private int found;
 
+    /** Adds the destination of a binding. One to an internal queue, which release 0.3.0 accepted, has no effect. */
     void add(Destination destination) {
-        found++;
-        if (destination.kind() == Kind.QUEUE) {
-            queues.add(destination.name());
-        } else {
+        if (destination.kind() == Kind.EXCHANGE) {
+            found++;
             addExchange(destination.name());
+        } else if (!QueueKind.of(destination.name()).isInternal()) {
+            addQueue(destination.name());
         }
+    }
+
+    void addQueue(String name) {
+        found++;
+        queues.add(name);
     }
 
     /** Adds an exchange, but only once, because bindings may form a cycle. */

@@ -1,5 +1,7 @@
 package io.leveret.node.broker.exchange;
 
+import io.leveret.model.ShortString;
+import io.leveret.model.definition.QueueKind;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Function;
@@ -16,9 +18,8 @@ public final class Routing {
      * The result of one routing.
      *
      * @param queues names, each once, in the order in which they were found
-     * @param isByKeys false when some exchange on the way looked at headers
      */
-    public record Result(Set<String> queues, boolean isByKeys) {}
+    public record Result(Set<String> queues, RouteBasis basis) {}
 
     /**
      * Finds the destinations of a message.
@@ -29,24 +30,30 @@ public final class Routing {
     public static Result route(Exchange start, RoutingKeys keys, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
         matches.addExchange(start.definition().name().value());
-        boolean isByKeys = true;
+        RouteBasis basis = RouteBasis.NOTHING;
         for (String name = matches.exchanges().poll();
                 name != null;
                 name = matches.exchanges().poll()) {
             if (name.isEmpty()) {
+                basis = basis.and(RouteBasis.KEYS);
                 toDefault(keys.routingKeys(), matches);
                 continue;
             }
             Exchange exchange = name.equals(start.definition().name().value()) ? start : exchanges.apply(name);
             if (exchange != null) {
-                isByKeys &= !exchange.isByHeaders();
+                basis = basis.and(exchange.basis());
                 exchange.match(keys, matches);
             }
         }
-        return new Result(matches.queues(), isByKeys);
+        return new Result(matches.queues(), basis);
     }
 
     private static void toDefault(Collection<String> routingKeys, Matches matches) {
-        matches.queues().addAll(routingKeys);
+        routingKeys.stream().filter(Routing::isAddressable).forEach(matches.queues()::add);
+    }
+
+    /** Whether the default exchange would reach a queue by this routing key. Internal queues are not bound to it. */
+    public static boolean isAddressable(String routingKey) {
+        return ShortString.fits(routingKey) && !QueueKind.of(routingKey).isInternal();
     }
 }

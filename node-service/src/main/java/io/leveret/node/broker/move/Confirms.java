@@ -4,11 +4,10 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.UsedQueues;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
@@ -17,7 +16,7 @@ final class Confirms implements Publisher {
     private final SerialExecutor executor;
     private final long serial;
     private final Map<Long, CompletableFuture<Boolean>> unanswered = new HashMap<>();
-    private final Set<QueueHandle> used = new HashSet<>();
+    private final UsedQueues used = new UsedQueues();
     private long lastNumber;
 
     Confirms(SerialExecutor executor, long serial) {
@@ -46,8 +45,7 @@ final class Confirms implements Publisher {
     }
 
     void close() {
-        used.forEach(each -> each.publisherClosed(this));
-        used.clear();
+        used.close(this);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.leveret.node.broker.move;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatchers;
@@ -72,6 +73,9 @@ final class Destinations {
 
     /** Passes no exchange, so neither bindings nor a CC header add other queues. */
     private Way toQueue(String name, Message message) {
+        if (QueueKind.of(name).isInternal()) {
+            return Way.none(message, "queue '" + name + "' is internal");
+        }
         QueueHandle queue = vhost.findQueue(name, NOBODY);
         return queue == null
                 ? Way.none(message, "queue '" + name + "' does not exist, or is exclusive")

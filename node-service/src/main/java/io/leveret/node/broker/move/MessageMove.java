@@ -39,22 +39,28 @@ final class MessageMove {
     private final Confirms confirms;
     private final MoveCounters tally;
     private final Supplier<@Nullable String> alarm;
+    private final Supplier<@Nullable String> refusal;
     private final SerialExecutor executor;
     private MoveSource taker;
     private boolean isCancelled;
 
-    /** @param alarm why publishers are blocked; null while they are not */
+    /**
+     * @param alarm why publishers are blocked; null while they are not
+     * @param refusal why the author may not move these messages any more; null while the author may
+     */
     MessageMove(
             QueueHandle source,
             Destinations destinations,
             Confirms confirms,
             MoveCounters tally,
-            Supplier<@Nullable String> alarm) {
+            Supplier<@Nullable String> alarm,
+            Supplier<@Nullable String> refusal) {
         this.source = source;
         this.sender = new Sender(destinations, confirms);
         this.confirms = confirms;
         this.tally = tally;
         this.alarm = alarm;
+        this.refusal = refusal;
         this.executor = confirms.executor();
         this.taker = new MoveSource(source, executor);
     }
@@ -88,11 +94,14 @@ final class MessageMove {
 
     private void next() {
         String blocked = alarm.get();
+        String refused = refusal.get();
         tally.show(MoveView.RUNNING, blocked == null ? null : "publishers are blocked: " + blocked);
         if (tally.left() == 0) {
             end(MoveView.DONE, null);
         } else if (isCancelled) {
             end(MoveView.CANCELLED, null);
+        } else if (refused != null) {
+            end(MoveView.FAILED, refused);
         } else if (blocked != null) {
             executor.schedule(this::next, ALARM_CHECK_NANOS);
         } else if (taker.isLeaderGone()) {

@@ -45,10 +45,16 @@ public final class MessageMoves {
      *
      * @param ready how many messages are ready in the source
      * @param loop best that of the source's leader, because each message is asked for singly
+     * @param refusal asked before each round: why the author may not go on; null if the author may
      * @throws BrokerException when this queue has a running move, or this node has too many
      */
     public synchronized MoveView start(
-            VirtualHost vhost, QueueHandle source, MoveRequest request, long ready, SerialExecutor loop) {
+            VirtualHost vhost,
+            QueueHandle source,
+            MoveRequest request,
+            long ready,
+            SerialExecutor loop,
+            Supplier<@Nullable String> refusal) {
         List<MessageMove> running =
                 moves.stream().filter(each -> !each.view().hasEnded()).toList();
         if (running.stream().anyMatch(each -> each.isFrom(source.name()))) {
@@ -65,7 +71,8 @@ public final class MessageMoves {
                 new Destinations(vhost, source.name(), request, definitions, clock),
                 new Confirms(loop, serials.getAndIncrement()),
                 new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
-                alarm);
+                alarm,
+                refusal);
         moves.add(move);
         move.start();
         return move.view();

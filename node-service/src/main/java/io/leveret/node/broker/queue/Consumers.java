@@ -66,7 +66,9 @@ final class Consumers {
             return false;
         }
         scheduler.remove(subscription);
-        choose();
+        if (isSingleActive && subscription.isChosen) {
+            choose();
+        }
         return consumers.isEmpty();
     }
 

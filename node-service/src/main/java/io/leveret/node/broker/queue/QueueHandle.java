@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public interface QueueHandle {
     QueueName name();
 
+    /** Whether the queue was deleted. One that is declared again has another handle. Any thread. */
+    boolean isDeleted();
+
     /** Called on the publisher's executor. One answer follows, now or later. */
     void publish(Publisher publisher, long number, Message message);
 

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.PolicyPrecedence;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,16 @@ public record QueueSettings(
     /**
      * The settings from a queue's arguments (x-…) and the merged definition of its policies. {@link PolicyPrecedence} decides between them. All values were validated when they were declared.
      */
+    public static QueueSettings of(QueueDefinition queue, Map<String, Object> policy) {
+        return of(queue.arguments(), policy, DelayQueue.isOne(queue));
+    }
+
+    /** The same for an ordinary queue with these arguments. */
     public static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy) {
+        return of(arguments, policy, false);
+    }
+
+    private static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy, boolean isForDelays) {
         boolean isDeadLettering =
                 arguments.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
         Object strategy = PolicyPrecedence.value("dead-letter-strategy", arguments, policy);
@@ -71,7 +81,7 @@ public record QueueSettings(
                 "quorum".equals(arguments.get("x-queue-type"))
                         ? limit("delivery-limit", arguments, policy)
                         : NOT_COUNTED,
-                DelayQueue.isOne(arguments));
+                isForDelays);
     }
 
     private static Overflow overflowOf(@Nullable Object word) {

@@ -15,15 +15,15 @@ import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.UsedQueues;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,8 +55,6 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
     private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int TELL_LETTERS = 256;
-    /** If the set has more targets than this, deleted ones are removed. */
-    private static final int USED_SWEPT_AT = 1024;
 
     private final Services services;
     private final QueueName queue;
@@ -70,14 +68,16 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
     /** For each target: dead letters that have left their source, and of which the target was not told yet. */
     private final Map<QueueHandle, RunSetBuilder> untold = new LinkedHashMap<>();
 
-    private final Set<QueueHandle> used = new HashSet<>();
+    private final UsedQueues used = new UsedQueues();
     /**
      * Dead letters that found no queue, until this node has caught up with the cluster. Bounded like those in flight.
      */
     private final List<InFlight> unsure = new ArrayList<>();
 
     private boolean isAsking;
-    private @Nullable DefinitionsImage seen;
+    /** Weak, or each idle queue would keep definitions that were deleted since. */
+    private WeakReference<DefinitionsImage> seen = new WeakReference<>(null);
+
     private @Nullable DeadLetterTarget target;
     private MessageId floor = MessageId.ZERO;
     private int untoldCount;
@@ -205,7 +205,7 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
         deadLetter.unanswered = queues.size();
         deadLetter.isRefused = false;
         inFlight.put(number, deadLetter);
-        used.addAll(queues);
+        queues.forEach(used::add);
         Message named = dead;
         if (deadLetter.id != null) {
             receivers.put(deadLetter.id, queues);
@@ -257,22 +257,14 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
 
     private @Nullable DeadLetterTarget target() {
         DefinitionsImage image = services.definitions().image();
-        if (!isSeen(image)) {
+        if (!seen.refersTo(image)) {
             QueueDefinition definition = image.queue(queue);
             target = definition == null
                     ? null
                     : DeadLetterTarget.of(definition, services.policies().forQueue(image, definition));
-            seen = image;
-            if (used.size() > USED_SWEPT_AT) {
-                used.removeIf(each -> image.queue(each.name()) == null);
-            }
+            seen = new WeakReference<>(image);
         }
         return target;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // any change of the definitions makes a new image
-    private boolean isSeen(DefinitionsImage image) {
-        return seen == image;
     }
 
     // Dead letters that have left their source for good.
@@ -322,8 +314,7 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
         inFlight.clear();
         receivers.clear();
         untold.clear();
-        used.forEach(each -> each.publisherClosed(this));
-        used.clear();
+        used.close(this);
     }
 
     /** A dead letter that is not committed. */

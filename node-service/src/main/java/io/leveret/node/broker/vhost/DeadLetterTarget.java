@@ -4,6 +4,7 @@ import io.leveret.model.ShortString;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ public record DeadLetterTarget(String exchange, @Nullable String routingKey, boo
     /** The target for a queue; null if it has no dead-letter exchange. */
     public static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
         String exchange = text(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
-        return exchange == null
+        // A policy for all queues must not turn the copies for a passive cluster into dead letters.
+        return exchange == null || queue.kind() == QueueKind.STANDBY
                 ? null
                 : new DeadLetterTarget(
                         exchange,

@@ -1,6 +1,9 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.definitions.Definitions;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,29 +14,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * The exclusive queues of each connection of this node, so that they can be deleted with the connection without a
  * search through all queues. A name is noted before the declaration is submitted, so that the queue is found even if
- * the answer comes late or never. Any thread.
+ * the answer comes late or never. Any thread. Bound: twice as many names as a connection has had queues at a time.
  */
 final class ExclusiveQueues {
+    private static final int SWEPT_AT_MIN = 16;
+
+    private final Definitions definitions;
     private final ConcurrentMap<String, Owned> byOwner = new ConcurrentHashMap<>();
     private final ConcurrentMap<QueueName, CompletableFuture<?>> deletions = new ConcurrentHashMap<>();
 
+    ExclusiveQueues(Definitions definitions) {
+        this.definitions = definitions;
+    }
+
     /** Notes a queue that is about to be declared. */
     void declaring(String owner, QueueName queue, CompletionStage<?> done) {
+        CompletableFuture<Boolean> isDecided = done.handle((result, fault) -> fault == null || isRefusal(fault))
+                .toCompletableFuture();
         byOwner.compute(owner, (key, known) -> {
-            Owned owned = known == null ? new Owned(ConcurrentHashMap.newKeySet(), nothing()) : known;
-            owned.names.add(queue);
-            CompletableFuture<Void> both =
-                    owned.pending.thenCombine(done.handle((result, fault) -> result), (a, b) -> null);
-            return new Owned(owned.names, both);
+            Owned owned = known == null ? new Owned() : known;
+            owned.add(queue, isDecided);
+            return owned;
         });
     }
 
-    /** The queue was deleted. */
-    void deleted(String owner, QueueName queue) {
-        byOwner.computeIfPresent(owner, (key, owned) -> {
-            owned.names.remove(queue);
-            return owned.names.isEmpty() ? null : owned;
-        });
+    private static boolean isRefusal(Throwable fault) {
+        return DefinitionSubmitter.asRefusal(fault) instanceof BrokerException refusal
+                && refusal.kind() != BrokerException.Kind.INTERNAL_ERROR;
     }
 
     /** Forgets the owner; completes with its queues when nothing that it declared is still being decided. */
@@ -41,7 +48,8 @@ final class ExclusiveQueues {
         Owned owned = byOwner.remove(owner);
         return owned == null
                 ? CompletableFuture.completedFuture(Set.of())
-                : owned.pending.thenApply(nothing -> Set.copyOf(owned.names));
+                : CompletableFuture.allOf(owned.names.values().toArray(CompletableFuture<?>[]::new))
+                        .thenApply(nothing -> owned.withoutGone());
     }
 
     /** Notes that the queue of a connection that has ended is being deleted. */
@@ -56,10 +64,32 @@ final class ExclusiveQueues {
         return deletions.get(queue);
     }
 
-    private static CompletableFuture<Void> nothing() {
-        return CompletableFuture.completedFuture(null);
+    /** The queues of one owner. Changed only under the lock of its entry, or after its removal. */
+    private final class Owned {
+        /** Each completes with true when its declarations are answered, and with false if one may still take effect. */
+        private final Map<QueueName, CompletableFuture<Boolean>> names = new HashMap<>();
+
+        private int sweptAt = SWEPT_AT_MIN;
+
+        void add(QueueName queue, CompletableFuture<Boolean> isDecided) {
+            names.merge(queue, isDecided, (earlier, next) -> earlier.thenCombine(next, Boolean::logicalAnd));
+            if (names.size() >= sweptAt) {
+                sweptAt = Math.max(SWEPT_AT_MIN, 2 * withoutGone().size());
+            }
+        }
+
+        /** A queue may end before its connection in many ways: deleted, expired, or with its last consumer. */
+        Set<QueueName> withoutGone() {
+            names.entrySet()
+                    .removeIf(each ->
+                            each.getValue().getNow(false) && definitions.image().owner(each.getKey()) == null);
+            return names.keySet();
+        }
     }
 
-    /** The queues of one owner, and the stage that completes when its last declaration is decided. */
-    private record Owned(Set<QueueName> names, CompletableFuture<Void> pending) {}
+    /** The number of names that are noted for an owner. */
+    int noted(String owner) {
+        Owned owned = byOwner.get(owner);
+        return owned == null ? 0 : owned.names.size();
+    }
 }

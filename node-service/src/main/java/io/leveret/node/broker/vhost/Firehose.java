@@ -3,8 +3,6 @@ package io.leveret.node.broker.vhost;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.exchange.CopyHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
@@ -14,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies all messages of a vhost that clients publish or get to the exchange {@code amq.rabbitmq.trace}, while tracing is
@@ -27,7 +24,6 @@ public final class Firehose {
     private final VhostName vhost;
     private final Definitions definitions;
     private final Consumer<Message> publisher;
-    private volatile Seen seen = new Seen(null, false);
 
     /** @param publisher gets the copies */
     Firehose(VhostName vhost, Definitions definitions, Consumer<Message> publisher) {
@@ -36,21 +32,12 @@ public final class Firehose {
         this.publisher = publisher;
     }
 
-    private record Seen(@Nullable DefinitionsImage image, boolean isOn) {}
-
     /** The channel of a client. @param node the node that it is connected to */
     public record Tap(String node, String connection, int channel, String user) {}
 
     /** Whether tracing is on. Cheap enough to ask for each message. */
-    @SuppressWarnings("ReferenceEquality") // any change of the definitions makes a new image
     public boolean isOn() {
-        DefinitionsImage image = definitions.image();
-        Seen last = seen;
-        if (last.image != image) {
-            last = new Seen(image, VhostSettings.of(image, vhost).isTraced());
-            seen = last;
-        }
-        return last.isOn;
+        return definitions.image().vhostSettings(vhost).isTraced();
     }
 
     /** A client has published a message to these queues. */

@@ -3,6 +3,7 @@ package io.leveret.node.broker.vhost;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -61,6 +62,10 @@ final class QueueArguments {
 
     /** What is wrong with the arguments, as a sentence; empty if they are valid. */
     static Optional<String> fault(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
+        if (arguments.containsKey(DelayQueue.MARK)) {
+            return Optional.of(
+                    "invalid arg '" + DelayQueue.MARK + "' for queue " + queue + ": only the broker sets it");
+        }
         Optional<String> other = ofOtherType(queue, arguments);
         if (other.isPresent()) {
             return other;

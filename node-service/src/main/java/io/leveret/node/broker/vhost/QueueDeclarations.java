@@ -6,13 +6,13 @@ import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Equivalence;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.QueueOwner;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException.Kind;
@@ -107,7 +107,7 @@ final class QueueDeclarations {
 
     private QueueDefinition definition(QueueDeclaration asked) {
         Map<String, Object> arguments = new HashMap<>(asked.arguments());
-        String type = VhostSettings.of(services.definitions().image(), vhost).defaultQueueType();
+        String type = services.definitions().image().vhostSettings(vhost).defaultQueueType();
         boolean isForAnyType =
                 asked.isDurable() && !asked.isExclusive() && !asked.isAutoDelete() && !isForCopies(asked);
         if (type != null && isForAnyType) {
@@ -150,7 +150,7 @@ final class QueueDeclarations {
     }
 
     private static boolean isForCopies(QueueDeclaration asked) {
-        return asked.name().equals(VirtualHost.COPIES)
+        return QueueKind.of(asked.name()) == QueueKind.STANDBY
                 && asked.isDurable()
                 && !asked.isExclusive()
                 && !asked.isAutoDelete();
@@ -208,12 +208,12 @@ final class QueueDeclarations {
                 return locked(name);
             }
             return countsBeforeDelete(name, isIfUnused || isIfEmpty)
-                    .thenCompose(counts -> deleteCounted(name, counts, isIfUnused, isIfEmpty, owner));
+                    .thenCompose(counts -> deleteCounted(name, counts, isIfUnused, isIfEmpty));
         });
     }
 
     private CompletionStage<Long> deleteCounted(
-            QueueName name, QueueCounts counts, boolean isIfUnused, boolean isIfEmpty, String owner) {
+            QueueName name, QueueCounts counts, boolean isIfUnused, boolean isIfEmpty) {
         if (isIfEmpty && counts.ready() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " not empty");
         }
@@ -222,10 +222,7 @@ final class QueueDeclarations {
         }
         return agreement
                 .on(new DefinitionChange.DeleteQueue(name))
-                .thenApply(outcome -> {
-                    exclusive.deleted(owner, name);
-                    return counts.ready();
-                })
+                .thenApply(outcome -> counts.ready())
                 .exceptionallyCompose(fault -> isNotFound(fault)
                         ? CompletableFuture.completedFuture(0L)
                         : failed(DefinitionSubmitter.asRefusal(fault)));

@@ -1,10 +1,11 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
-import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.exchange.CopyHeaders;
+import io.leveret.node.broker.exchange.Routing;
 import io.leveret.node.broker.exchange.RoutingKeys;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -15,29 +16,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the messages of one vhost. Any thread. The usual message, without copy headers and to an exchange that does
- * not look at headers, costs two look-ups and one per queue; its properties are not even decoded. Handles are asked for
+ * not look at headers, costs three look-ups and one per queue; its properties are not even decoded. Handles are asked for
  * each time, since a queue that was deleted and declared again has another.
  */
 final class Router {
-    /** The number of queue names in the cache of the default exchange. When it is reached, the cache is cleared. */
-    private static final int NAMES_MAX = 10_000;
-
     private final VhostName vhost;
     private final VhostServices services;
-    private final ExchangeCache exchanges;
-    private final Map<String, QueueName> names = new ConcurrentHashMap<>();
+    private final RouteCache routes;
     private final QueueName copies;
 
-    Router(VhostName vhost, VhostServices services) {
+    Router(VhostName vhost, VhostServices services, RouteCache routes) {
         this.vhost = vhost;
         this.services = services;
-        this.exchanges = new ExchangeCache(vhost);
-        this.copies = new QueueName(vhost, VirtualHost.COPIES);
+        this.routes = routes;
+        this.copies = new QueueName(vhost, QueueKind.STANDBY_NAME);
     }
 
     /**
@@ -50,8 +46,8 @@ final class Router {
         if (message.exchange().isEmpty()) {
             return hasCopies ? routeCopies(message, null) : toQueue(message);
         }
-        ExchangeCache.Entry entry =
-                exchanges.find(message.exchange(), services.definitions().image());
+        RouteCache.Entry entry =
+                routes.find(vhost, message.exchange(), services.definitions().image());
         if (entry == null) {
             throw new BrokerException(
                     Kind.NOT_FOUND, "no exchange '" + message.exchange() + "' in vhost '" + vhost + "'");
@@ -68,10 +64,8 @@ final class Router {
         List<QueueName> queues = entry.known(message.routingKey());
         if (queues == null) {
             MessageProperties properties = MessageProperties.of(message);
-            queues = exchanges.route(
-                    entry,
-                    message.routingKey(),
-                    new RoutingKeys(List.of(message.routingKey()), properties.headers(), properties));
+            queues = routes.route(
+                    entry, new RoutingKeys(List.of(message.routingKey()), properties.headers(), properties));
         }
         return new Routed(message, handles(queues));
     }
@@ -105,13 +99,13 @@ final class Router {
     /** Routes a message of the default exchange to the queue with the name of its routing key. */
     private Routed toQueue(Message message) {
         QueueHandle handle =
-                ShortString.fits(message.routingKey()) ? services.queues().find(name(message.routingKey())) : null;
+                Routing.isAddressable(message.routingKey()) ? services.queues().find(name(message.routingKey())) : null;
         return handle == null
                 ? new Routed(message, List.of(), replies(List.of(message.routingKey())))
                 : new Routed(message, List.of(handle));
     }
 
-    private Routed routeCopies(Message message, ExchangeCache.@Nullable Entry entry) {
+    private Routed routeCopies(Message message, RouteCache.@Nullable Entry entry) {
         MessageProperties properties = MessageProperties.of(message);
         Map<String, @Nullable Object> headers = properties.headers();
         CopyHeaders.fault(headers).ifPresent(fault -> {
@@ -120,9 +114,12 @@ final class Router {
         List<String> keys = CopyHeaders.routingKeys(message.routingKey(), headers);
         List<QueueName> queues = entry == null
                 ? new LinkedHashSet<>(keys)
-                        .stream().filter(ShortString::fits).map(this::name).toList()
-                : exchanges.route(entry, message.routingKey(), new RoutingKeys(keys, headers, properties));
-        Message shown = CopyHeaders.hasBcc(headers) ? withoutBcc(message) : message;
+                        .stream().filter(Routing::isAddressable).map(this::name).toList()
+                : routes.route(entry, new RoutingKeys(keys, headers, properties));
+        // A delayed message is routed again when it is due, and no user can read it until then.
+        boolean isOnlyDelayed =
+                !queues.isEmpty() && queues.stream().allMatch(each -> QueueKind.of(each) == QueueKind.DELAY);
+        Message shown = CopyHeaders.hasBcc(headers) && !isOnlyDelayed ? withoutBcc(message) : message;
         return new Routed(shown, handles(queues), entry == null ? replies(keys) : List.of());
     }
 
@@ -162,14 +159,6 @@ final class Router {
     }
 
     private QueueName name(String queue) {
-        QueueName known = names.get(queue);
-        if (known == null) {
-            if (names.size() >= NAMES_MAX) {
-                names.clear();
-            }
-            known = new QueueName(vhost, queue);
-            names.put(queue, known);
-        }
-        return known;
+        return new QueueName(vhost, queue);
     }
 }

@@ -10,6 +10,7 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatchers;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * exclusive queues that it declared. An empty owner is an administrator, or another caller without a connection.
  */
 public final class VirtualHost {
-    /** The queue that gets a copy of the publishes in its vhost, for a cluster that stands by. */
-    public static final String COPIES = "amq.standby";
 
     private static final int NAME_BYTES = 16;
 
@@ -51,15 +50,16 @@ public final class VirtualHost {
      *
      * @param declares counts the declarations of queues
      */
-    VirtualHost(VhostName name, VhostServices services, LongAdder declares, InternalPublisher notices) {
+    VirtualHost(
+            VhostName name, VhostServices services, LongAdder declares, InternalPublisher notices, RouteCache routes) {
         this.name = name;
         this.services = services;
         this.declares = declares;
-        this.router = new Router(name, services);
+        this.router = new Router(name, services, routes);
         this.policies = new PolicyMatchers();
         this.firehose =
                 new Firehose(name, services.definitions(), message -> notices.publish(this::routeInside, message));
-        this.exclusive = new ExclusiveQueues();
+        this.exclusive = new ExclusiveQueues(services.definitions());
         DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
         this.queues = new QueueDeclarations(name, services, agreement, exclusive);
         this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), agreement);
@@ -195,6 +195,10 @@ public final class VirtualHost {
 
     public CompletionStage<Void> bindQueue(
             String queue, String exchange, String bindingKey, Map<String, Object> arguments, String owner) {
+        if (QueueKind.of(queue).isInternal()) {
+            return DefinitionSubmitter.refused(
+                    BrokerException.Kind.ACCESS_REFUSED, "cannot bind internal queue " + queueName(queue));
+        }
         return queues.checkAccess(queueName(queue), owner)
                 .thenCompose(nothing -> exchanges.bind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
     }

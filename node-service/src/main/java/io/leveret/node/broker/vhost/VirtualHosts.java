@@ -1,6 +1,8 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionsDelta;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.PublisherKind;
@@ -17,12 +19,26 @@ public final class VirtualHosts {
     private final LongAdder declares = new LongAdder();
     private final InternalPublisher notices;
     private final InternalPublisher events;
+    private final RouteCache routes = new RouteCache();
     private final ConcurrentMap<VhostName, VirtualHost> known = new ConcurrentHashMap<>();
 
     public VirtualHosts(VhostServices services) {
         this.services = services;
         this.notices = new InternalPublisher(PublisherKind.TRACES, services.timers());
         this.events = new InternalPublisher(PublisherKind.EVENTS, services.timers());
+        services.definitions().addListener(this::forgetDeleted);
+    }
+
+    private void forgetDeleted(DefinitionsDelta delta, DefinitionsImage image) {
+        routes.clear();
+        if (delta.isReload()) {
+            known.keySet().removeIf(name -> image.vhost(name) == null);
+        }
+        delta.vhostsDeleted().forEach(known::remove);
+    }
+
+    RouteCache routes() {
+        return routes;
     }
 
     /** How often clients of this node have declared a queue, whether it was there or not. */
@@ -44,7 +60,7 @@ public final class VirtualHosts {
             known.remove(name);
             return null;
         }
-        return known.computeIfAbsent(name, key -> new VirtualHost(key, services, declares, notices));
+        return known.computeIfAbsent(name, key -> new VirtualHost(key, services, declares, notices, routes));
     }
 
     /** As {@link #find}, after this node has caught up with the cluster once if it knows no such vhost. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -24,6 +25,11 @@ import org.pcollections.TreePMap;
 public final class ClusterImage {
     /** The image before the first entry. */
     public static final ClusterImage EMPTY = new ClusterEdit().image();
+
+    /** The image keeps outcomes, so this has nothing of the exception, whose text may differ between nodes. */
+    private static final Outcome NOT_APPLICABLE = Outcome.refused(
+            RefusalKind.PRECONDITION_FAILED,
+            "the change cannot be applied because of an internal error, and has no effect: see the log of any node");
 
     final DefinitionsImage definitions;
     final TreePMap<NodeName, ClusterNode> nodes;
@@ -67,8 +73,20 @@ public final class ClusterImage {
     /** The outcomes of the latest proposals of one client. */
     public record ClientResults(UUID storeId, long boot, long floor, TreePMap<Long, Outcome> byNumber) {}
 
-    /** The result of a command. */
-    public record Applied(ClusterImage image, Outcome outcome, ClusterDelta delta) {}
+    /**
+     * The result of a command.
+     *
+     * @param fault what its rule has thrown, for the log; the command is refused then
+     */
+    public record Applied(
+            ClusterImage image,
+            Outcome outcome,
+            ClusterDelta delta,
+            @Nullable RuntimeException fault) {
+        Applied(ClusterImage image, Outcome outcome, ClusterDelta delta) {
+            this(image, outcome, delta, null);
+        }
+    }
 
     public DefinitionsImage definitions() {
         return definitions;
@@ -175,9 +193,27 @@ public final class ClusterImage {
 
     /** Applies a command that is proposed only once. */
     public Applied apply(long entry, ClusterCommand command) {
+        return perform(entry, command, (edit, outcome) -> {});
+    }
+
+    /**
+     * Rules are pure, so one that throws does so on every node, and all refuse the command alike. An {@link Error} is
+     * not caught: a lack of memory or stack strikes one node only, which must stop rather than go its own way.
+     */
+    @SuppressWarnings("IllegalCatch") // the command is in the log, and would otherwise stop every node at every start
+    private Applied perform(long entry, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> remember) {
         ClusterEdit edit = new ClusterEdit(this, entry);
-        Outcome outcome = CommandRules.apply(edit, command);
-        return new Applied(edit.image(), outcome, edit.delta());
+        Outcome outcome;
+        RuntimeException fault = null;
+        try {
+            outcome = CommandRules.apply(edit, command);
+        } catch (RuntimeException e) {
+            edit = new ClusterEdit(this, entry);
+            outcome = NOT_APPLICABLE;
+            fault = e;
+        }
+        remember.accept(edit, outcome);
+        return new Applied(edit.image(), outcome, edit.delta(), fault);
     }
 
     /**
@@ -201,9 +237,11 @@ public final class ClusterImage {
         } else {
             client = new ClientResults(op.storeId(), op.boot(), 0, TreePMap.empty());
         }
-        Outcome outcome = CommandRules.apply(edit, command);
-        edit.results = edit.results.plus(op.node(), remembered(client, op, outcome));
-        return new Applied(edit.image(), outcome, edit.delta());
+        ClientResults proposer = client;
+        return perform(
+                entry,
+                command,
+                (next, outcome) -> next.results = next.results.plus(op.node(), remembered(proposer, op, outcome)));
     }
 
     private static ClientResults remembered(ClientResults client, OpId op, Outcome outcome) {

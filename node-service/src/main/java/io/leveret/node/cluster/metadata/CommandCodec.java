@@ -89,6 +89,26 @@ public final class CommandCodec {
         return out.sealed();
     }
 
+    /**
+     * Encodes a proposal, and reads it back. An entry that no node can read would stop all of them at every start.
+     *
+     * @throws CodecException when the command has a value that cannot be written or read
+     */
+    @SuppressWarnings("IllegalCatch") // the values come from users
+    public static byte[] encodeReadable(Proposal proposal) {
+        try {
+            byte[] bytes = encode(proposal);
+            decode(bytes);
+            return bytes;
+        } catch (RuntimeException e) {
+            Throwable first = e;
+            while (first.getCause() != null) {
+                first = first.getCause();
+            }
+            throw new CodecException(String.valueOf(first.getMessage()), e);
+        }
+    }
+
     /** One entry for proposals that {@link #encode} has written. */
     public static byte[] group(List<byte[]> proposals) {
         if (proposals.size() == 1) {

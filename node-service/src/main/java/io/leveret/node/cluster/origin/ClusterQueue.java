@@ -46,6 +46,11 @@ final class ClusterQueue implements QueueHandle {
         return route.name();
     }
 
+    @Override
+    public boolean isDeleted() {
+        return route.isDeleted();
+    }
+
     QueueRoute route() {
         return route;
     }

@@ -14,6 +14,7 @@ import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.runtime.Containment;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,9 @@ public final class PlacementController implements AutoCloseable {
     private final PolicyMatchers matchers = new PolicyMatchers();
     private final Set<QueueName> concerned = new LinkedHashSet<>();
     private final Map<Long, PlacementStep> underWay = new HashMap<>();
+    /** Why queues cannot be planned. They stay where they are, and each check tries again. Read on any thread. */
+    private final Map<QueueName, String> failures = new ConcurrentHashMap<>();
+
     private final Set<NodeName> reporting = new HashSet<>();
     /** An event arrived that was not processed yet. Written on any thread. */
     private volatile boolean hasMissed = true;
@@ -133,7 +138,7 @@ public final class PlacementController implements AutoCloseable {
     public CompletionStage<Integer> rebalance(ToLongFunction<QueueName> weights) {
         return store.clusterUpToDate().thenCompose(image -> {
             List<QueuePlacement> queues = image.placements().values().stream()
-                    .filter(each -> weights.applyAsLong(each.queue()) > 0)
+                    .filter(each -> weights.applyAsLong(each.queue()) > 0 && hasKnownPolicy(image, each))
                     .toList();
             List<Move.Step> steps =
                     Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), weights);
@@ -154,10 +159,22 @@ public final class PlacementController implements AutoCloseable {
      */
     public CompletionStage<Integer> moveLeaders(List<QueueName> queues, NodeName to) {
         ClusterImage image = store.cluster();
-        List<QueuePlacement> placed =
-                queues.stream().map(image::placement).filter(Objects::nonNull).toList();
+        List<QueuePlacement> placed = queues.stream()
+                .map(image::placement)
+                .filter(Objects::nonNull)
+                .filter(each -> hasKnownPolicy(image, each))
+                .toList();
         List<Move.Step> steps = Rebalance.towards(to, new PlannedLoads(image), placed, each -> mirroring(image, each));
         return moves.move(steps).thenApply(done -> steps.size());
+    }
+
+    /** Why the next step of some queues cannot be planned, in a sentence each. Only the Raft leader knows. Any thread. */
+    public Map<QueueName, String> failures() {
+        return Map.copyOf(failures);
+    }
+
+    private boolean hasKnownPolicy(ClusterImage image, QueuePlacement placement) {
+        return Containment.faultOf(() -> mirroring(image, placement)) == null;
     }
 
     private @Nullable MirroringPolicy mirroring(ClusterImage image, QueuePlacement placement) {
@@ -199,6 +216,8 @@ public final class PlacementController implements AutoCloseable {
         for (ClusterDelta.PlacementChange each : delta.placements()) {
             if (each.after() != null) {
                 concerned.add(each.queue());
+            } else {
+                failures.remove(each.queue());
             }
         }
         if (concerned.size() > CONCERNED_MAX) {
@@ -228,6 +247,7 @@ public final class PlacementController implements AutoCloseable {
             planTurn(0);
         } else {
             hasMissed = true;
+            failures.clear();
         }
         executor.schedule(this::tick, TICK_NANOS);
     }
@@ -257,11 +277,23 @@ public final class PlacementController implements AutoCloseable {
             QueuePlacement placement = image.placement(queue);
             // A queue with a step without an answer is checked again when the answer arrives.
             if (placement != null && !underWay.containsKey(placement.incarnation())) {
-                plan.look(placement);
+                note(queue, Containment.faultOf(() -> plan.look(placement)));
             }
         }
         plan.propose();
         planTurn(0);
+    }
+
+    private void note(QueueName queue, @Nullable Throwable fault) {
+        if (fault == null) {
+            failures.remove(queue);
+            return;
+        }
+        String reason = "its mirrors stay as they are, because planning them on " + store.localNode() + " failed with "
+                + Containment.reason(fault);
+        if (!reason.equals(failures.put(queue, reason))) {
+            LOG.error("the placement of queue {} cannot be planned", queue, fault);
+        }
     }
 
     private List<QueueName> nextQueues(ClusterImage image, int max) {

@@ -5,16 +5,18 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.DefinitionLimits;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.ReplicaChoice;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Makes commands of changes to definitions, and chooses the nodes of new queues. Any thread. */
+/** Makes commands of changes to definitions, within their limits, and chooses the nodes of new queues. Any thread. */
 final class ChangeProposals {
     private final MetadataStore store;
     private final ReplicaChoice choice;
+    private final DefinitionLimits limits;
     private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> propose;
 
     /** @param propose proposes a command for an author */
@@ -25,9 +27,16 @@ final class ChangeProposals {
         this.store = store;
         this.choice = choice;
         this.propose = propose;
+        this.limits =
+                new DefinitionLimits(store.localNode(), Runtime.getRuntime().maxMemory());
+        store.addListener(limits);
     }
 
     CompletionStage<Outcome> submit(DefinitionChange change, String author) {
+        return limits.admit(change, store.cluster(), () -> propose(change, author));
+    }
+
+    private CompletionStage<Outcome> propose(DefinitionChange change, String author) {
         if (!(change instanceof DefinitionChange.DeclareQueue declare)) {
             return propose.apply(new ClusterCommand.Define(change), author);
         }

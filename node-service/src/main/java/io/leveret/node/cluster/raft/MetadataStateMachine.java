@@ -43,11 +43,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Holds the image and applies the log to it. Ratis calls all methods that change the image on one thread of its own, in
  * log order. Any thread may call {@link #image}. A damaged snapshot or log entry stops the node, because its image
- * would differ from that of the other nodes.
+ * would differ from that of the other nodes. So does a lack of memory. A command whose rule throws is refused instead.
  */
 final class MetadataStateMachine extends BaseStateMachine {
     /** Hears of changes of the image, on the applying thread. */
@@ -63,6 +65,8 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Ratis ended this node's membership in the group without a request. */
         void closedByItself();
     }
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final Applier applier;
@@ -204,27 +208,34 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     @Override
+    @SuppressWarnings("IllegalCatch") // Ratis would only close the group, as if the cluster had forgotten this node
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         TermIndex at = TermIndex.valueOf(context.getLogEntry());
-        ByteString data = context.getLogEntry().getStateMachineLogEntry().getLogData();
+        try {
+            return apply(at, context.getLogEntry().getStateMachineLogEntry().getLogData());
+        } catch (RuntimeException | Error e) {
+            String why = e instanceof CodecException ? " cannot be read" : " cannot be applied on this node";
+            faults.fatal("metadata log entry " + at + why, e);
+            throw e;
+        }
+    }
+
+    private CompletableFuture<Message> apply(TermIndex at, ByteString data) {
         if (data.isEmpty()) {
             // A caller waits for the entry before this one: see RaftLink.nudge.
             updateLastAppliedTermIndex(at);
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
-        List<Proposal> proposals;
-        try {
-            proposals = CommandCodec.ungroup(data.toByteArray());
-        } catch (CodecException e) {
-            faults.fatal("metadata log entry " + at + " cannot be read", e);
-            throw e;
-        }
         List<Runnable> answers = new ArrayList<>();
-        for (Proposal each : proposals) {
+        for (Proposal each : CommandCodec.ungroup(data.toByteArray())) {
             // Each command needs an index of its own, because that names the queue or replica which it makes.
             ClusterImage.Applied applied =
                     image.apply(Math.max(at.getIndex(), image.index() + 1), each.op(), each.command());
             image = applied.image();
+            if (applied.fault() != null) {
+                String kind = each.command().getClass().getSimpleName();
+                LOG.error("all nodes refuse a command ({}) of metadata log entry {}", kind, at, applied.fault());
+            }
             answers.add(applier.applied(each.op(), applied.outcome(), applied.delta(), applied.image()));
         }
         updateLastAppliedTermIndex(at);

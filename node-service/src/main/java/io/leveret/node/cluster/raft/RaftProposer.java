@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.Outcome.RefusalKind;
+import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterImage.ClientResults;
@@ -147,7 +149,14 @@ final class RaftProposer {
     }
 
     private void begin(Pending pending, OpId op) {
-        byte[] bytes = CommandCodec.encode(new Proposal(op, pending.command));
+        byte[] bytes;
+        try {
+            bytes = CommandCodec.encodeReadable(new Proposal(op, pending.command));
+        } catch (CodecException e) {
+            pending.answer.complete(
+                    Outcome.refused(RefusalKind.PRECONDITION_FAILED, "the change cannot be stored: " + e.getMessage()));
+            return;
+        }
         if (bytes.length > RaftTuning.COMMAND_BYTES_MAX / 2) {
             pending.answer.completeExceptionally(new IllegalArgumentException("a change of " + bytes.length
                     + " bytes is too large; the limit is " + RaftTuning.COMMAND_BYTES_MAX / 2));

@@ -11,6 +11,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.ContainedListener;
 import io.leveret.node.cluster.metadata.LogPoint;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
@@ -393,17 +394,17 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public void addListener(MetadataListener listener) {
-        listeners.add(listener);
+        listeners.add(new ContainedListener(listener));
     }
 
     @Override
     public void addListener(DefinitionsListener listener) {
-        listeners.add((delta, next) -> {
+        listeners.add(new ContainedListener((delta, next) -> {
             DefinitionsDelta definitions = delta.definitions();
             if (!definitions.equals(DefinitionsDelta.NONE)) {
                 listener.changed(definitions, next.definitions());
             }
-        });
+        }));
     }
 
     @Override
@@ -440,6 +441,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     @Override
     public boolean isAnsweredBy(NodeName node) {
         return raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), settings.electionMax());
+    }
+
+    /** Whether this node is the Raft leader, and the other one has not answered it for so long. */
+    public boolean isSilent(NodeName node, Duration time) {
+        return raft.isLeader() && !raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), time);
     }
 
     @Override

@@ -1,8 +1,11 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -15,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens, configures and closes the replicas that the metadata assigns to this node, and tells each replica its
@@ -22,13 +27,18 @@ import org.jspecify.annotations.Nullable;
  * Owned by one executor, which applies the metadata in the order of its log.
  */
 final class AssignedReplicas {
+    private static final Logger LOG = LoggerFactory.getLogger(AssignedReplicas.class);
+
     private final NodeName self;
     private final ReplicaContext context;
     private final ReplicaRegistry replicas;
     private final List<ReplicaLoop> loops;
-    private final PolicyMatchers policies = new PolicyMatchers();
+    private final PolicyMatchers policies = new PolicyMatchers(LOG::warn);
     /** Replicas that were read back from the journal and are not open yet, by generation. */
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
+
+    /** Has the policies with which the replicas are configured. */
+    private DefinitionsImage configured = DefinitionsImage.EMPTY;
 
     private int nextLoop;
     /** The majority of a quorum queue depends on it. */
@@ -71,14 +81,19 @@ final class AssignedReplicas {
                 place(change.incarnation(), change.after(), sets, image);
             }
         }
-        delta.definitions().policies().forEach(vhost -> configure(vhost, image));
+        for (VhostName vhost : delta.definitions().policies()) {
+            PolicyMatcher.queuesAffected(configured, image.definitions(), vhost)
+                    .forEach(queue -> configure(queue.name(), image));
+        }
+        configured = image.definitions();
     }
 
     private void reload(ClusterImage image) {
         dataNodes = image.dataNodeCount();
         context.numbers(NodeNumbers.of(image));
         placeAll(new ReplicaSets(image), image);
-        image.definitions().vhosts().keySet().forEach(vhost -> configure(vhost, image));
+        replicas.all().forEach(each -> configure(each.name(), image));
+        configured = image.definitions();
     }
 
     private void placeAll(ReplicaSets sets, ClusterImage image) {
@@ -132,14 +147,13 @@ final class AssignedReplicas {
         return replica;
     }
 
-    private void configure(VhostName vhost, ClusterImage image) {
-        for (LocalReplica each : replicas.all()) {
-            QueueDefinition definition =
-                    each.name().vhost().equals(vhost) ? image.definitions().queue(each.name()) : null;
-            if (definition != null) {
-                QueuePolicy policy = policy(definition, image);
-                each.executor().execute(() -> each.configure(policy));
-            }
+    private void configure(QueueName queue, ClusterImage image) {
+        QueuePlacement placement = image.placement(queue);
+        LocalReplica replica = placement == null ? null : replicas.find(placement.incarnation());
+        QueueDefinition definition = image.definitions().queue(queue);
+        if (replica != null && definition != null) {
+            QueuePolicy policy = policy(definition, image);
+            replica.executor().execute(() -> replica.configure(policy));
         }
     }
 

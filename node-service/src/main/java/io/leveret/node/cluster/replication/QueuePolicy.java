@@ -13,7 +13,7 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
     /** @param nodes the number of nodes that hold queues, running or not */
     static QueuePolicy of(QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int nodes) {
         return new QueuePolicy(
-                QueueSettings.of(definition.arguments(), policy.definition()),
+                QueueSettings.of(definition, policy.definition()),
                 leaderSettings(definition, policy.mirroring(), settings, nodes),
                 isLazy(definition, policy));
     }

@@ -1,8 +1,10 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.DefinitionsView.ExportedBinding;
@@ -13,8 +15,6 @@ import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.PolicyView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.VhostSettings;
-import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.ExchangeResource;
 import io.leveret.node.control.resource.OverviewResource;
@@ -31,8 +31,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All definitions, in the format of definition files. Exclusive queues are left out, and so are the default objects of
- * each vhost, and its queue of copies, which a cluster that stands by declares itself.
+ * All definitions, in the format of definition files. Exclusive and internal queues are left out, and so are the default
+ * objects of each vhost.
  */
 public final class DefinitionsExport {
     private static final String OPERATOR_POLICY = "operator_policy";
@@ -59,7 +59,7 @@ public final class DefinitionsExport {
                                 vhost.name().value(),
                                 vhost.description(),
                                 vhost.tags().isEmpty() ? null : vhost.tags(),
-                                VhostSettings.of(image, vhost.name()).defaultQueueType()))
+                                image.vhostSettings(vhost.name()).defaultQueueType()))
                         .toList(),
                 PermissionResource.all(image),
                 PermissionResource.allTopics(image),
@@ -93,10 +93,7 @@ public final class DefinitionsExport {
     private static List<ParameterView> parameters(DefinitionsImage image, Collection<VhostName> vhosts) {
         List<ParameterView> list = new ArrayList<>();
         for (VhostName vhost : vhosts) {
-            image.parameters(vhost).stream()
-                    .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
-                    .forEach(each ->
-                            list.add(new ParameterView(each.value(), vhost.value(), each.component(), each.name())));
+            image.parameters(vhost).forEach(each -> list.add(exported(each)));
             image.operatorPolicies(vhost)
                     .values()
                     .forEach(policy -> list.add(new ParameterView(
@@ -107,9 +104,20 @@ public final class DefinitionsExport {
                                     "apply-to", policy.applyTo().word()),
                             vhost.value(),
                             OPERATOR_POLICY,
-                            policy.name())));
+                            policy.name(),
+                            null)));
         }
         return list;
+    }
+
+    private static ParameterView exported(ParameterDefinition parameter) {
+        UserName author = parameter.creator();
+        return new ParameterView(
+                parameter.value(),
+                parameter.vhost().value(),
+                parameter.component(),
+                parameter.name(),
+                author == null ? null : author.value());
     }
 
     private static List<PolicyView> policies(DefinitionsImage image, Collection<VhostName> vhosts) {
@@ -126,9 +134,7 @@ public final class DefinitionsExport {
     private static List<ExportedQueue> queues(DefinitionsImage image, Collection<VhostName> vhosts, boolean isNamed) {
         return vhosts.stream()
                 .flatMap(vhost -> image.queues(vhost).values().stream())
-                .filter(queue -> !queue.isExclusive()
-                        && !queue.name().value().equals(VirtualHost.COPIES)
-                        && !DelayQueue.isOne(queue))
+                .filter(queue -> !queue.isExclusive())
                 .map(queue -> new ExportedQueue(
                         queue.name().value(),
                         named(queue.name().vhost(), isNamed),
@@ -141,9 +147,10 @@ public final class DefinitionsExport {
     /** A queue that is older than the default type of its vhost names its own, or an import would give it that one. */
     private static Map<String, Object> arguments(DefinitionsImage image, QueueDefinition queue) {
         Map<String, Object> arguments = new LinkedHashMap<>(queue.arguments());
+        arguments.remove(DelayQueue.MARK); // release 0.3.0 accepted it from clients
         if (queue.isDurable()
                 && !queue.isAutoDelete()
-                && VhostSettings.of(image, queue.name().vhost()).defaultQueueType() != null) {
+                && image.vhostSettings(queue.name().vhost()).defaultQueueType() != null) {
             arguments.putIfAbsent("x-queue-type", "classic");
         }
         return arguments;
@@ -175,7 +182,7 @@ public final class DefinitionsExport {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
                 .flatMap(exchange -> image.bindingsFrom(exchange.name()).stream())
-                .filter(binding -> !isToExclusiveQueue(image, binding))
+                .filter(binding -> !isToQueueLeftOut(image, binding))
                 .map(binding -> new ExportedBinding(
                         binding.source().value(),
                         named(binding.vhost(), isNamed),
@@ -186,10 +193,12 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    private static boolean isToExclusiveQueue(DefinitionsImage image, BindingDefinition binding) {
-        QueueDefinition queue = binding.destination().kind() == BindingDefinition.Kind.QUEUE
-                ? image.queues(binding.vhost()).get(binding.destination().name())
-                : null;
-        return queue != null && queue.isExclusive();
+    private static boolean isToQueueLeftOut(DefinitionsImage image, BindingDefinition binding) {
+        if (binding.destination().kind() != BindingDefinition.Kind.QUEUE) {
+            return false;
+        }
+        QueueDefinition queue =
+                image.queues(binding.vhost()).get(binding.destination().name());
+        return queue == null || queue.isExclusive();
     }
 }

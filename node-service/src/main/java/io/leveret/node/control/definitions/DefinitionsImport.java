@@ -12,6 +12,7 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,10 +127,11 @@ public final class DefinitionsImport {
     }
 
     private void insist(List<Step> steps, String author) {
+        Map<Step, String> refusals;
         for (int attempt = 1; ; attempt++) {
             try {
-                propose(steps, author);
-                return;
+                refusals = propose(steps, author);
+                break;
             } catch (ControlRefusal e) {
                 if (attempt == ATTEMPTS_MAX) {
                     throw ControlRefusal.unknownOutcome(
@@ -138,9 +140,21 @@ public final class DefinitionsImport {
                 }
             }
         }
+        refusals.forEach(this::refused);
     }
 
-    private void propose(List<Step> steps, String author) {
+    /** A change that the definitions still allow was refused for a limit of the node, and so would the rest be. */
+    private void refused(Step step, String reason) {
+        if (!step.change().applyTo(store.image()).outcome().isRefused()) {
+            throw ControlRefusal.badRequest("the import stopped at "
+                    + step.entry().place() + ": " + reason + ". Then import the file again to add the rest");
+        }
+        step.entry().skip("the cluster has changed during the import: " + reason);
+    }
+
+    /** @return the reasons of the refused steps, in their order */
+    private Map<Step, String> propose(List<Step> steps, String author) {
+        Map<Step, String> refusals = new LinkedHashMap<>();
         List<CompletionStage<Outcome>> outcomes =
                 steps.stream().map(each -> store.submit(each.change(), author)).toList();
         for (int i = 0; i < steps.size(); i++) {
@@ -148,10 +162,10 @@ public final class DefinitionsImport {
             if (refusal != null) {
                 switch (refusal.kind()) {
                     case STALE, UNAVAILABLE -> throw ControlRefusal.unavailable(refusal.reason());
-                    default ->
-                        steps.get(i).entry().skip("the cluster has changed during the import: " + refusal.reason());
+                    default -> refusals.put(steps.get(i), refusal.reason());
                 }
             }
         }
+        return refusals;
     }
 }

@@ -91,7 +91,7 @@ final class ImportNotes {
                 image.policies(vhost).values(), image.operatorPolicies(vhost).values());
         Set<String> matched = new HashSet<>();
         Map<String, String> ties = new HashMap<>();
-        for (QueueDefinition queue : image.queues(vhost).values()) {
+        for (QueueDefinition queue : image.allQueues(vhost).values()) {
             List<PolicyDefinition> matching = matcher.matchingQueue(queue);
             for (PolicyDefinition each : matching) {
                 matched.add(each.name());

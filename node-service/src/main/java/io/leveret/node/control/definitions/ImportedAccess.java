@@ -121,9 +121,10 @@ final class ImportedAccess {
                     new DefinitionChange.PutVhost(
                             new VhostDefinition(name, description.asString(""), VhostResource.tags(tags))));
         }
-        VhostSettings settings = VhostSettings.of(plan.image(), name);
+        VhostSettings settings = plan.image().vhostSettings(name);
         if (!word.isEmpty() && !Objects.equals(type, settings.defaultQueueType())) {
-            plan.addPart(entry, new VhostSettings(settings.isTraced(), type).change(name));
+            plan.addPart(
+                    entry, new DefinitionChange.SetVhostSettings(name, new VhostSettings(settings.isTraced(), type)));
         }
         if (word.equals("stream")) {
             entry.differs("its queues are classic by default, because there are no streams");

@@ -1,10 +1,12 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.resource.PolicyResource;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -21,6 +24,7 @@ final class ImportedSettings {
     private static final String VHOST_LIMITS = "vhost-limits";
     private static final String NAME = "name";
     private static final String VALUE = "value";
+    private static final String AUTHOR = "author";
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
@@ -56,10 +60,8 @@ final class ImportedSettings {
 
     private void globalParameter(ImportEntry entry) {
         String name = entry.text(NAME);
-        if (FeatureFlags.owns(name)) {
-            entry.skip("each cluster sets its own feature flags");
-        } else if (ParameterResource.isHidden(name)) {
-            entry.skip("only 'leveretctl migrate start' starts a migration");
+        if (ReservedNames.hasGlobal(name)) {
+            entry.skip("each cluster keeps its own feature flags and migration");
         } else {
             Object value = Json.value(entry.json().path(VALUE));
             plan.add(entry, new DefinitionChange.PutGlobalParameter(name, Objects.requireNonNullElse(value, "")));
@@ -82,10 +84,26 @@ final class ImportedSettings {
             limited.add(vhost);
             plan.add(entry, put(vhost, component, entry.text(NAME), asObject(value)));
         } else if (ParameterResource.COMPONENTS.contains(component)) {
-            plan.add(entry, put(vhost, component, entry.text(NAME), value));
+            String name = entry.text(NAME);
+            UserName author = author(entry, plan.image().parameter(vhost, component, name));
+            plan.add(
+                    entry,
+                    new DefinitionChange.PutParameter(
+                            ParameterResource.definition(vhost, component, name, value, author)));
+            if (author != null && plan.image().user(author) == null) {
+                entry.note("it has no rights in this cluster, because its author '" + author + "' is not a user here");
+            }
         } else {
             entry.skip("Leveret does not have the plugin for the component '" + component + "'");
         }
+    }
+
+    /** An import never gives a parameter more rights. A new one that names no author is the operator's. */
+    private static @Nullable UserName author(ImportEntry entry, @Nullable ParameterDefinition current) {
+        if (entry.json().hasNonNull(AUTHOR)) {
+            return new UserName(entry.text(AUTHOR));
+        }
+        return current == null ? null : current.creator();
     }
 
     /** The limits in a vhost count unless the file has them as a parameter, too. */

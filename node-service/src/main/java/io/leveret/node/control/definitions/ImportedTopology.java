@@ -8,9 +8,9 @@ import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.vhost.ImportedDefinitions;
 import io.leveret.node.control.resource.QueueResource;
 import java.util.Collections;
@@ -37,6 +37,10 @@ final class ImportedTopology {
 
     private void queue(ImportEntry entry) {
         QueueDefinition queue = queueDefinition(entry);
+        if (queue.kind().isInternal()) {
+            entry.skip("the name belongs to an internal queue of the broker");
+            return;
+        }
         if ("stream".equals(queue.arguments().get(TYPE))) {
             entry.skip("there are no streams, and a queue in its place would not let consumers read a message again");
             return;
@@ -61,7 +65,7 @@ final class ImportedTopology {
         Map<String, Object> arguments = new LinkedHashMap<>(entry.arguments());
         arguments.remove(TYPE, "undefined");
         String type = entry.optional("type");
-        String usual = VhostSettings.of(plan.image(), name.vhost()).defaultQueueType();
+        String usual = plan.image().vhostSettings(name.vhost()).defaultQueueType();
         if (type.equals("quorum") || type.equals("stream")) {
             arguments.putIfAbsent(TYPE, type);
         } else if (usual != null && isDurable && !isAutoDelete) {
@@ -118,6 +122,10 @@ final class ImportedTopology {
                 new Destination(kind, entry.text("destination")),
                 ShortString.checked("routing_key", entry.optional("routing_key")),
                 entry.arguments());
+        if (kind == Kind.QUEUE && QueueKind.of(binding.destination().name()).isInternal()) {
+            entry.skip("an internal queue cannot be bound");
+            return;
+        }
         ExchangeDefinition source = plan.image().exchange(binding.source());
         if (source != null) {
             check(ImportedDefinitions.fault(source, binding));

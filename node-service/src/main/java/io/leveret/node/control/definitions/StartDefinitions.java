@@ -25,6 +25,8 @@ import tools.jackson.databind.JsonNode;
  */
 public final class StartDefinitions {
     private static final Logger LOG = LoggerFactory.getLogger(StartDefinitions.class);
+    /** The status with which an import stops at a limit of the node. */
+    private static final int LIMIT_REACHED = 400;
 
     private final Path path;
     private final DefinitionsFile objects;
@@ -93,7 +95,11 @@ public final class StartDefinitions {
             }
             planned.apply(Definitions.BY_ITSELF).log(path.toString());
         } catch (ControlRefusal e) {
-            throw new IOException(path + ": " + e.reason());
+            if (e.status() != LIMIT_REACHED) {
+                throw new IOException(path + ": " + e.reason());
+            }
+            // Only a node that runs lets an operator make room.
+            LOG.error("{}: {}", path, e.reason());
         }
         if (!hasUsers()) {
             LOG.info("{} has no users, so the first start of the cluster makes the default user", path);

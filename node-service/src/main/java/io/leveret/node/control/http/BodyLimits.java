@@ -1,12 +1,14 @@
 package io.leveret.node.control.http;
 
 import io.leveret.model.ShortString;
+import io.leveret.model.json.LenientJson;
+import io.leveret.node.broker.message.FieldTableCodec;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Refuses JSON that no resource can take, before it becomes a tree: numbers and names that AMQP cannot express, and more
+ * Refuses JSON that no resource can take, before it becomes a tree: numbers, names and depths that AMQP cannot express, and more
  * values than the heap has room for. Pure.
  */
 final class BodyLimits {
@@ -15,11 +17,17 @@ final class BodyLimits {
 
     private BodyLimits() {}
 
-    static void check(byte[] body, long heapBytes) {
+    /** @param isDefinitions whether the body is a definitions file, which has the arguments of objects further down */
+    static void check(byte[] body, boolean isDefinitions, long heapBytes) {
+        int depthMax = isDefinitions ? LenientJson.DEPTH_MAX : FieldTableCodec.DEPTH_MAX;
         long tokens = 0;
         try (JsonParser parser = Json.MAPPER.createParser(body)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 check(token, parser);
+                if (parser.streamReadContext().getNestingDepth() > depthMax) {
+                    throw ControlRefusal.badRequest(
+                            "not_json: objects and lists are nested more than " + depthMax + " deep");
+                }
                 tokens++;
             }
         } catch (JacksonException e) {

@@ -66,7 +66,12 @@ public final class ControlServlet extends HttpServlet {
             if (e.status() != UNSIGNED) { // a client that still sends would not see the answer
                 request.getInputStream().transferTo(OutputStream.nullOutputStream());
             }
-            return new Answer(e.status(), e.body(), Map.of());
+            return new Answer(
+                    e.status(),
+                    e.body(),
+                    e.status() == Receivers.MISDIRECTED
+                            ? guard.introduction(header(request, ControlSignature.NONCE_HEADER))
+                            : Map.of());
         } catch (AccessRefusedException e) {
             ControlRefusal refusal = ControlRefusal.accessRefused();
             return new Answer(refusal.status(), refusal.body(), Map.of());
@@ -106,7 +111,8 @@ public final class ControlServlet extends HttpServlet {
         byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
-        BodyLimits.check(body, Runtime.getRuntime().maxMemory());
+        BodyLimits.check(
+                body, path.get(0).equals("definitions"), Runtime.getRuntime().maxMemory());
         ControlRequest signed = new ControlRequest(
                 request.getMethod(), match.parts(), query(query), headers(request), body, user(user), share);
         return match.handler().handle(signed);

@@ -21,8 +21,8 @@ public final class PeerControl {
     private final SignedClient client;
     private final HttpTransport transport = new HttpTransport(CONNECT);
 
-    public PeerControl(ControlSignature signature, NodeClock clock, Randomness randomness) {
-        this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill);
+    public PeerControl(ControlSignature signature, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
+        this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill, isTlsRequired);
     }
 
     /** The answer of another node. */

@@ -5,6 +5,7 @@ import io.leveret.model.control.Receivers;
 import io.leveret.node.runtime.NodeClock;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,11 +26,13 @@ public final class RequestGuard {
     private final ControlSignature signature;
     private final NodeClock clock;
     private final String receiver;
+    private final ControlTls tls;
     private final Map<String, Long> seen = new LinkedHashMap<>();
 
     /** @param receiver a random name for this process, without a dot */
-    public RequestGuard(ControlSignature signature, NodeClock clock, String receiver) {
+    public RequestGuard(ControlSignature signature, NodeClock clock, String receiver, ControlTls tls) {
         this.receiver = receiver;
+        this.tls = tls;
         this.signature = signature;
         this.clock = clock;
     }
@@ -62,6 +65,14 @@ public final class RequestGuard {
     /** The name of this process, which every answer must have. */
     String receiver() {
         return receiver;
+    }
+
+    /** The headers for a misdirected request. Its signature was right, so a stranger gets no voucher. */
+    Map<String, String> introduction(String nonce) {
+        List<String> vouchers = tls.certificates().stream()
+                .map(each -> signature.vouch(nonce, each))
+                .toList();
+        return vouchers.isEmpty() ? Map.of() : Map.of(Receivers.TLS_HEADER, String.join(",", vouchers));
     }
 
     private static long time(String millis) {

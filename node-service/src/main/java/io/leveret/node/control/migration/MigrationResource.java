@@ -5,18 +5,20 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
-import io.leveret.node.bridge.migration.Migration;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationReview;
 import io.leveret.node.bridge.migration.Migrations;
 import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.control.definitions.DefinitionsFile;
 import io.leveret.node.control.definitions.DefinitionsImport;
 import io.leveret.node.control.http.Answer;
@@ -146,7 +148,7 @@ public final class MigrationResource {
     }
 
     private @Nullable Migration current() {
-        return Migration.of(image());
+        return image().internal().migration();
     }
 
     private Migration underWay() {
@@ -157,13 +159,14 @@ public final class MigrationResource {
         return migration;
     }
 
-    private void store(Migration migration) {
-        resources.change(new DefinitionChange.PutGlobalParameter(Migration.PARAMETER, migration.toValue()));
+    /** The links go on with the rights of the request's user. */
+    private void store(ControlRequest request, Migration migration) {
+        resources.change(new DefinitionChange.SetMigration(migration.by(request.user())));
     }
 
     private Answer start(ControlRequest request) {
         Migration before = current();
-        if (before != null && !before.isBack()) {
+        if (before != null && !before.isBack() && isAuthorAdministrator(before)) {
             throw ControlRefusal.badRequest("a migration is under way. End it first with 'leveretctl migrate finish'");
         }
         resources.writable();
@@ -172,19 +175,31 @@ public final class MigrationResource {
             Found found = ask(other);
             DefinitionsImage imageBefore = image();
             if (before != null) {
-                store(before.turned(false));
+                store(request, before.isBack() ? before.turned(false) : before);
                 return Answer.of(report(found, image(), Map.of(), test(other, found)));
             }
             List<String> brokers = brokers(request, other);
+            if (brokers.stream().anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0)) {
+                // An underscore in a host name stops every node of a release that lacks this flag.
+                resources.require(Feature.DISK_RECOVERY);
+            }
             List<Map<String, Object>> held = new ArrayList<>();
             Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
                     .apply(request.author())
                     .leftOut();
-            store(new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held));
+            store(
+                    request,
+                    new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held, null));
             return Answer.of(report(found, imageBefore, faults, test(other, found)));
         } catch (MigrationException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** If not, the links have stopped, and another start takes the migration over. */
+    private boolean isAuthorAdministrator(Migration migration) {
+        UserName author = migration.author();
+        return author == null || image().hasTag(author, UserDefinition.ADMINISTRATOR);
     }
 
     /** AMQP addresses from the request, or those that the other cluster lists. */
@@ -275,12 +290,12 @@ public final class MigrationResource {
         } catch (IllegalArgumentException e) {
             throw ControlRefusal.badRequest("the pattern of queue names is not usable: " + e.getMessage());
         }
-        store(migration.draining(pattern));
+        store(request, migration.draining(pattern));
         return Answer.done();
     }
 
     private Answer back(ControlRequest request) {
-        store(underWay().turned(true));
+        store(request, underWay().turned(true));
         return Answer.done();
     }
 
@@ -291,7 +306,7 @@ public final class MigrationResource {
         }
         JsonNode file = Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : migration.held()));
         Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
-        resources.change(new DefinitionChange.DeleteGlobalParameter(Migration.PARAMETER));
+        resources.change(new DefinitionChange.SetMigration(null));
         JsonNode nothing = Json.MAPPER.createArrayNode();
         return Answer.of(report(new Found(file, nothing, nothing), image(), faults, null));
     }

@@ -7,10 +7,12 @@ import io.leveret.model.view.MigrationView.RemainingClient;
 import io.leveret.node.bridge.BridgeProgress.Snapshot;
 import io.leveret.node.bridge.BridgeProgress.State;
 import io.leveret.node.bridge.Bridges;
-import io.leveret.node.bridge.migration.Migration;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationLink;
+import io.leveret.node.bridge.migration.Migrations;
 import io.leveret.node.bridge.migration.SourceClusterApi;
+import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.Resources;
@@ -87,6 +89,11 @@ final class MigrationStatus {
         for (JsonNode answer :
                 resources.cluster().glances(others, "/node/migration").values()) {
             answer.forEach(each -> links.add(Json.convert(each, MovingQueue.class)));
+        }
+        for (Plans.Failure each :
+                Plans.of(resources.cluster().image(), List.of(new Migrations())).failures()) {
+            links.add(new MovingQueue(
+                    each.subject().vhost(), each.subject().name(), null, null, null, 0, "error", each.reason()));
         }
         String shown = "";
         String error = null;

@@ -188,8 +188,8 @@ public final class BackupResource {
         if (queue == null) {
             throw gone();
         }
-        int refused =
-                Await.result(new PagePublisher(scope.executor(), serials.getAndIncrement()).publish(queue, messages));
+        int refused = Await.result(
+                new RequestPublisher(scope.executor(), serials.getAndIncrement()).publishAgain(queue, messages));
         if (refused > 0) {
             throw ControlRefusal.badRequest(
                     "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");

@@ -5,15 +5,18 @@ import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.BindingPage;
+import io.leveret.model.control.QueueNames;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
@@ -24,14 +27,19 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.ExchangeStats;
+import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
+import io.leveret.node.metrics.QueueReport;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -84,17 +92,39 @@ public final class ExchangeResource {
 
     private Answer all(ControlRequest request) {
         ClusterImage image = resources.cluster().image();
+        return list(request, image, image.definitions().vhosts().keySet());
+    }
+
+    private Answer list(ControlRequest request, ClusterImage image, Collection<VhostName> vhosts) {
+        List<ExchangeDefinition> exchanges = vhosts.stream()
+                .flatMap(vhost -> image.definitions().exchanges(vhost).values().stream())
+                .toList();
         ClusterView.Matchers matchers = new ClusterView.Matchers(image);
         ExchangeStats exchangeStats = exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL);
-        List<ExchangeView> list = new ArrayList<>();
-        image.definitions()
-                .vhosts()
-                .keySet()
-                .forEach(vhost -> image.definitions()
-                        .exchanges(vhost)
-                        .values()
-                        .forEach(exchange -> list.add(view(exchange, matchers, exchangeStats, false))));
-        return Answer.of(list);
+        Map<QueueName, Long> delayed = delayed(request, exchanges);
+        return Answer.of(exchanges.stream()
+                .map(exchange -> view(exchange, matchers, exchangeStats, delayed, false))
+                .toList());
+    }
+
+    /** The lengths of the delay queues of these exchanges, as far as their leaders tell them. */
+    private Map<QueueName, Long> delayed(ControlRequest request, List<ExchangeDefinition> exchanges) {
+        Map<String, List<String>> names = exchanges.stream()
+                .filter(DelayQueue::isNeededBy)
+                .map(each -> DelayQueue.name(each.name()))
+                .collect(Collectors.groupingBy(
+                        queue -> queue.vhost().value(), Collectors.mapping(QueueName::value, Collectors.toList())));
+        Map<QueueName, Long> lengths = new HashMap<>();
+        if (!names.isEmpty() && !request.flag("disable_stats")) {
+            List<NodeReport> reports = QueueListResource.reports(resources.cluster(), new QueueNames(names));
+            for (QueueReport each : OverviewResource.all(reports, NodeReport::queues)) {
+                Long messages = each.figures().messages();
+                if (messages != null) {
+                    lengths.put(QueueName.of(each.vhost(), each.name()), messages);
+                }
+            }
+        }
+        return lengths;
     }
 
     /** The publishes to each exchange, from all nodes. */
@@ -104,18 +134,14 @@ public final class ExchangeResource {
     }
 
     private Answer ofVhost(ControlRequest request) {
-        ClusterImage image = resources.imageWith(request.vhost());
-        ClusterView.Matchers matchers = new ClusterView.Matchers(image);
-        ExchangeStats exchangeStats = exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL);
-        return Answer.of(image.definitions().exchanges(request.vhost()).values().stream()
-                .map(exchange -> view(exchange, matchers, exchangeStats, false))
-                .toList());
+        return list(request, resources.imageWith(request.vhost()), List.of(request.vhost()));
     }
 
     private static ExchangeView view(
             ExchangeDefinition exchange,
             ClusterView.Matchers matchers,
             ExchangeStats exchangeStats,
+            Map<QueueName, Long> delayed,
             boolean isDetailed) {
         String name = exchange.name().value();
         boolean isPredeclared = name.isEmpty() || name.startsWith("amq.");
@@ -130,7 +156,8 @@ public final class ExchangeResource {
                 isPredeclared ? "rmq-internal" : null,
                 matchers.of(exchange.name().vhost()).forExchange(name).policy(),
                 exchangeStats.stats(exchange.name()),
-                isDetailed ? exchangeStats.incoming(exchange.name()) : null);
+                isDetailed ? exchangeStats.incoming(exchange.name()) : null,
+                DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.name(exchange.name())) : null);
     }
 
     private Answer one(ControlRequest request) {
@@ -141,7 +168,8 @@ public final class ExchangeResource {
         }
         ExchangeStats exchangeStats = exchangeStats(
                 request, Set.of(Part.EXCHANGES, Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
-        return Answer.of(view(exchange, new ClusterView.Matchers(image), exchangeStats, true));
+        return Answer.of(view(
+                exchange, new ClusterView.Matchers(image), exchangeStats, delayed(request, List.of(exchange)), true));
     }
 
     private Answer declare(ControlRequest request) {
@@ -217,7 +245,9 @@ public final class ExchangeResource {
             return Answer.of(List.of());
         }
         List<BindingView> list = new ArrayList<>();
-        list.add(view(implied(queue.vhost(), queue.value())));
+        if (!QueueKind.of(queue).isInternal()) {
+            list.add(view(implied(queue.vhost(), queue.value())));
+        }
         image.definitions().bindingsTo(queue).forEach(binding -> list.add(view(binding)));
         return Answer.of(list);
     }

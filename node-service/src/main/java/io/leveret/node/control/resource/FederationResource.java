@@ -4,8 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.FederationLinkView;
-import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.Bridges;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.bridge.federation.Federation;
 import io.leveret.node.bridge.federation.FederationLink;
 import io.leveret.node.bridge.federation.FederationReport;
@@ -66,9 +66,14 @@ public final class FederationResource {
     private List<FederationLinkView> all(Predicate<VhostName> which) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        Map<String, BridgePlan> plans = federation.plans(image);
-        if (plans.isEmpty()) {
-            return List.of();
+        Plans plans = Plans.of(image, List.of(federation));
+        List<FederationLinkView> links = new ArrayList<>();
+        plans.failures().stream()
+                .map(FederationReport::view)
+                .filter(each -> each.vhost().isEmpty() || which.test(new VhostName(each.vhost())))
+                .forEach(links::add);
+        if (plans.byTask().isEmpty()) {
+            return links;
         }
         List<FederationLinkView> running = new ArrayList<>(here());
         List<NodeName> others = image.nodes().values().stream()
@@ -81,8 +86,7 @@ public final class FederationResource {
         }
         Map<String, FederationLinkView> byId = running.stream()
                 .collect(Collectors.toMap(FederationLinkView::id, each -> each, (first, second) -> first));
-        List<FederationLinkView> links = new ArrayList<>();
-        plans.forEach((task, plan) -> {
+        plans.byTask().forEach((task, plan) -> {
             FederationLink link = (FederationLink) plan;
             if (which.test(link.vhost())) {
                 FederationLinkView view = byId.get(FederationReport.id(task));

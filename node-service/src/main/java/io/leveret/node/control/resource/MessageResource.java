@@ -47,6 +47,8 @@ public final class MessageResource {
     private static final String ALIVENESS_QUEUE = "aliveness-test";
     private static final String IMPERSONATOR = "impersonator";
     private static final int COUNT_MAX = 10_000;
+    /** A consumer gets the properties in one frame of at most 128 KiB, which has 20 further bytes. */
+    private static final int HEADER_BYTES_MAX = (128 << 10) - 20;
     /** An answer has fewer messages than asked for when they have more bytes, with their headers. */
     static final int ANSWER_BYTES_MAX = 16 << 20;
 
@@ -83,8 +85,18 @@ public final class MessageResource {
         byte[] header = JsonProperties.toBytes(body.path("properties"));
         checkUser(request.user(), header);
         byte[] bytes = bytes(payload, body.path("payload_encoding").asString("string"));
+        checkSize("message size", bytes.length, resources.scope().messageBytesMax());
+        checkSize("size of the properties", header.length, HEADER_BYTES_MAX);
         Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
         return Answer.of(publish(request, resources.vhost(exchange.vhost()), message));
+    }
+
+    private static void checkSize(String what, int bytes, int bytesMax) {
+        if (bytes > bytesMax) {
+            throw asTold(new BrokerException(
+                    BrokerException.Kind.PRECONDITION_FAILED,
+                    what + " " + bytes + " is larger than configured max size " + bytesMax));
+        }
     }
 
     private void checkUser(@Nullable UserName user, byte[] header) {
@@ -128,9 +140,8 @@ public final class MessageResource {
         if (routed.queues().isEmpty()) {
             return new PublishAnswer(false, null);
         }
-        SingleMessagePublisher publish =
-                new SingleMessagePublisher(resources.scope().executor(), serials.getAndIncrement());
-        return new PublishAnswer(true, Await.result(publish.to(routed)));
+        RequestPublisher publisher = new RequestPublisher(resources.scope().executor(), serials.getAndIncrement());
+        return new PublishAnswer(true, Await.result(publisher.publish(routed)));
     }
 
     private Firehose.Tap tap(ControlRequest request) {

@@ -5,9 +5,13 @@ import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MoveView;
+import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -35,6 +39,7 @@ import tools.jackson.databind.JsonNode;
 /** Moves, dead-letters and requeues the messages of a queue: see docs/operating/management-ui.md. */
 public final class MoveResource {
     private static final String NOBODY = "";
+    private static final String AUTHOR = "author";
     private static final List<String> ACTIONS = List.of(MoveRequest.MOVE, MoveRequest.DEAD_LETTER, MoveRequest.REQUEUE);
 
     private final Resources resources;
@@ -70,18 +75,41 @@ public final class MoveResource {
             throw ControlRefusal.badRequest("the action must be one of " + ACTIONS + ", and is '" + action + "'");
         }
         MoveRequest asked = request.json(MoveRequest.class);
-        // Every reader may send messages to the dead-letter exchange, by rejecting them.
-        if (asked.destination() != null || !action.equals(MoveRequest.DEAD_LETTER)) {
-            resources.rights(request).publish(new ExchangeName(name.vhost(), ""));
-        }
+        UserName author = author(request);
+        UserRights rights = new UserRights(resources.scope().permissions(), author);
+        checkRights(rights, name, asked);
         Delegation nodes = new Delegation(resources.cluster());
         QueuePlacement queue = nodes.queue(name);
         String fault = fault(asked, name, nodes.image());
         if (fault != null) {
             throw ControlRefusal.badRequest(fault);
         }
-        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "moves");
-        return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked));
+        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "moves")
+                + (author == null ? "" : "?" + AUTHOR + "=" + PercentEncoding.encode(author.value()));
+        return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked, rights));
+    }
+
+    /** A node hands a request over as the operator, and names the user in the query. */
+    private static @Nullable UserName author(ControlRequest request) {
+        String named = request.query().get(AUTHOR);
+        return request.user() != null || named == null ? request.user() : new UserName(named);
+    }
+
+    private static void checkRights(UserRights rights, QueueName source, MoveRequest asked) {
+        rights.readQueue(source);
+        // Every reader may send messages to the dead-letter exchange, by rejecting them.
+        if (asked.destination() != null || !asked.action().equals(MoveRequest.DEAD_LETTER)) {
+            rights.publish(new ExchangeName(source.vhost(), ""));
+        }
+    }
+
+    private static @Nullable String refusal(UserRights rights, QueueName source, MoveRequest asked) {
+        try {
+            checkRights(rights, source, asked);
+            return null;
+        } catch (AccessRefusedException e) {
+            return e.getMessage();
+        }
     }
 
     private static @Nullable String fault(MoveRequest asked, QueueName source, ClusterImage image) {
@@ -103,6 +131,9 @@ public final class MoveResource {
                     ? null
                     : "queue " + source + " has no dead-letter exchange. Name a queue as the destination";
         }
+        if (QueueKind.of(destination).isInternal()) {
+            return "queue '" + destination + "' is internal. Name another one";
+        }
         if (destination.equals(source.value())) {
             return "the destination is the queue itself. Name another one";
         }
@@ -119,14 +150,16 @@ public final class MoveResource {
         return QueueSettings.of(queue.arguments(), policy.definition()).isDeadLettering();
     }
 
-    private Answer startHere(QueuePlacement queue, MoveRequest asked) {
+    private Answer startHere(QueuePlacement queue, MoveRequest asked, UserRights rights) {
         ControlScope scope = resources.scope();
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NOBODY));
         long ready = Await.result(source.counts()).ready();
         SerialExecutor loop = Objects.requireNonNullElse(scope.replicas().loop(queue), scope.executor());
         try {
-            return new Answer(201, scope.moves().start(vhost, source, asked, ready, loop), Map.of());
+            MoveView move =
+                    scope.moves().start(vhost, source, asked, ready, loop, () -> refusal(rights, queue.queue(), asked));
+            return new Answer(201, move, Map.of());
         } catch (BrokerException busy) {
             throw ControlRefusal.badRequest(String.valueOf(busy.getMessage()));
         }

@@ -90,7 +90,10 @@ public final class OverviewResource {
                                 .mapToInt(vhost ->
                                         image.definitions().exchanges(vhost).size())
                                 .sum(),
-                        image.placements().size(),
+                        image.definitions().vhosts().keySet().stream()
+                                .mapToInt(vhost ->
+                                        image.definitions().queues(vhost).size())
+                                .sum(),
                         totals.consumers()),
                 0,
                 scope.store().localNode().value(),

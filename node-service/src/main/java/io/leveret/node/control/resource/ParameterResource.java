@@ -8,12 +8,10 @@ import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.ParameterView;
 import io.leveret.node.bridge.federation.UpstreamReader;
-import io.leveret.node.bridge.migration.Migration;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.VhostSettings;
-import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
@@ -67,29 +65,24 @@ public final class ParameterResource {
     static List<ParameterView> all(DefinitionsImage image, Predicate<ParameterDefinition> which) {
         return image.vhosts().keySet().stream()
                 .flatMap(vhost -> image.parameters(vhost).stream())
-                .filter(each -> !each.component().equals(VhostSettings.COMPONENT))
                 .filter(which)
-                .map(each -> new ParameterView(each.value(), each.vhost().value(), each.component(), each.name()))
+                .map(each -> new ParameterView(each.value(), each.vhost().value(), each.component(), each.name(), null))
                 .toList();
     }
 
     public static List<GlobalParameterView> globals(DefinitionsImage image) {
         return image.globalParameters().entrySet().stream()
-                .filter(entry -> !isHidden(entry.getKey()))
                 .map(entry -> new GlobalParameterView(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    /** A migration has passwords of the other cluster. Only nodes may set feature flags. */
-    public static boolean isHidden(String global) {
-        return global.equals(Migration.PARAMETER) || FeatureFlags.owns(global);
-    }
-
-    private String shownGlobal(ControlRequest request) {
-        if (isHidden(request.part("name"))) {
+    private String globalToChange(ControlRequest request) {
+        String name = request.part("name");
+        if (ReservedNames.hasGlobal(name)) {
             throw ControlRefusal.notFound();
         }
-        return request.part("name");
+        rights(request).checkGlobal(name);
+        return name;
     }
 
     private Answer ofComponent(ControlRequest request) {
@@ -106,11 +99,12 @@ public final class ParameterResource {
     }
 
     private Answer one(ControlRequest request) {
-        ParameterDefinition found = image().parameter(request.vhost(), request.part("component"), request.part("name"));
+        ParameterDefinition found = current(request);
         if (found == null) {
             throw ControlRefusal.notFound();
         }
-        return Answer.of(new ParameterView(found.value(), found.vhost().value(), found.component(), found.name()));
+        return Answer.of(
+                new ParameterView(found.value(), found.vhost().value(), found.component(), found.name(), null));
     }
 
     private Answer put(ControlRequest request) {
@@ -120,10 +114,18 @@ public final class ParameterResource {
             throw ControlRefusal.noVhost();
         }
         refuseIfStatic(vhost, request.part("component"), request.part("name"));
+        ParameterDefinition asked =
+                definition(vhost, request.part("component"), request.part("name"), value, request.user());
         return resources.put(
-                request,
-                new DefinitionChange.PutParameter(
-                        definition(vhost, request.part("component"), request.part("name"), value, request.user())));
+                request, new DefinitionChange.PutParameter(rights(request).saved(asked, current(request))));
+    }
+
+    private ParameterRights rights(ControlRequest request) {
+        return new ParameterRights(resources.scope().permissions(), request.user());
+    }
+
+    private @Nullable ParameterDefinition current(ControlRequest request) {
+        return image().parameter(request.vhost(), request.part("component"), request.part("name"));
     }
 
     /** A definitions file may bring a dynamic shovel with the name of a static one. That one can be changed. */
@@ -157,6 +159,11 @@ public final class ParameterResource {
     }
 
     private Answer delete(ControlRequest request) {
+        ParameterDefinition current = current(request);
+        if (current == null && !COMPONENTS.contains(request.part("component"))) {
+            throw ControlRefusal.notFound();
+        }
+        rights(request).checkChange(current);
         refuseIfStatic(request.vhost(), request.part("component"), request.part("name"));
         return resources.put(
                 request,
@@ -164,7 +171,7 @@ public final class ParameterResource {
     }
 
     private Answer global(ControlRequest request) {
-        Object value = image().globalParameters().get(shownGlobal(request));
+        Object value = image().globalParameters().get(request.part("name"));
         if (value == null) {
             throw ControlRefusal.notFound();
         }
@@ -176,11 +183,12 @@ public final class ParameterResource {
         Object value = Json.value(request.required("value"));
         return resources.put(
                 request,
-                new DefinitionChange.PutGlobalParameter(shownGlobal(request), Objects.requireNonNullElse(value, "")));
+                new DefinitionChange.PutGlobalParameter(
+                        globalToChange(request), Objects.requireNonNullElse(value, "")));
     }
 
     private Answer deleteGlobal(ControlRequest request) {
-        return resources.put(request, new DefinitionChange.DeleteGlobalParameter(shownGlobal(request)));
+        return resources.put(request, new DefinitionChange.DeleteGlobalParameter(globalToChange(request)));
     }
 
     private Answer putClusterName(ControlRequest request) {

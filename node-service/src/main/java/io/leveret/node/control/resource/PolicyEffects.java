@@ -85,7 +85,7 @@ final class PolicyEffects {
         Map<Case, List<NodeName>> targets = new HashMap<>();
         ControlScope.Planner planner = cluster.scope().planner();
         PolicyEffects effects = new PolicyEffects();
-        for (QueueDefinition queue : after.definitions().queues(vhost).values()) {
+        for (QueueDefinition queue : after.definitions().allQueues(vhost).values()) {
             EffectivePolicy old = oldPolicies.forQueue(queue);
             EffectivePolicy next = newPolicies.forQueue(queue);
             QueuePlacement placement = after.placement(queue.name());

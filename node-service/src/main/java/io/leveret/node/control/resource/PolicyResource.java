@@ -9,6 +9,7 @@ import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyFaults;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.Answer;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Policies and operator policies: lists, changes, their current effect, and a preview of a change. */
@@ -47,23 +49,16 @@ public final class PolicyResource {
                     DefinitionsImage image = resources.cluster().image().definitions();
                     return Answer.of(image.vhosts().keySet().stream()
                             .flatMap(vhost -> all.apply(image, vhost).values().stream())
-                            .map(PolicyResource::view)
+                            .map(policy -> marked(policy, image))
                             .toList());
                 })
-                .add(
-                        "GET",
-                        path + "/{vhost}",
-                        request ->
-                                Answer.of(all
-                                        .apply(
-                                                resources
-                                                        .imageWith(request.vhost())
-                                                        .definitions(),
-                                                request.vhost())
-                                        .values()
-                                        .stream()
-                                        .map(PolicyResource::view)
-                                        .toList()))
+                .add("GET", path + "/{vhost}", request -> {
+                    DefinitionsImage image =
+                            resources.imageWith(request.vhost()).definitions();
+                    return Answer.of(all.apply(image, request.vhost()).values().stream()
+                            .map(policy -> marked(policy, image))
+                            .toList());
+                })
                 .add("GET", path + "/{vhost}/{policy}", request -> one(request, all))
                 .add("PUT", path + "/{vhost}/{policy}", request -> put(request, isOperator))
                 .add(
@@ -74,25 +69,35 @@ public final class PolicyResource {
                 .add("GET", path + "/{vhost}/{policy}/deletion", request -> previewDeletion(request, isOperator));
     }
 
+    /** The policy as an export has it. */
     public static PolicyView view(PolicyDefinition policy) {
+        return view(policy, null);
+    }
+
+    private PolicyView marked(PolicyDefinition policy, DefinitionsImage image) {
+        return view(policy, PolicyFaults.of(policy, image));
+    }
+
+    private static PolicyView view(PolicyDefinition policy, @Nullable String error) {
         return new PolicyView(
                 policy.vhost().value(),
                 policy.name(),
                 policy.pattern(),
                 policy.applyTo().word(),
                 new TreeMap<>(policy.definition()),
-                policy.priority());
+                policy.priority(),
+                error);
     }
 
     private Answer one(
             ControlRequest request,
             BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> all) {
-        PolicyDefinition policy = all.apply(resources.cluster().image().definitions(), request.vhost())
-                .get(request.part("policy"));
+        DefinitionsImage image = resources.cluster().image().definitions();
+        PolicyDefinition policy = all.apply(image, request.vhost()).get(request.part("policy"));
         if (policy == null) {
             throw ControlRefusal.notFound();
         }
-        return Answer.of(view(policy));
+        return Answer.of(marked(policy, image));
     }
 
     private Answer put(ControlRequest request, boolean isOperator) {
@@ -174,8 +179,8 @@ public final class PolicyResource {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<PolicyUsage> list = new ArrayList<>();
         for (VhostName vhost : image.vhosts().keySet()) {
-            PolicyUsages usages =
-                    new PolicyUsages(image.policies(vhost), image.queues(vhost).values());
+            PolicyUsages usages = new PolicyUsages(
+                    image.policies(vhost), image.allQueues(vhost).values());
             image.policies(vhost).values().forEach(policy -> list.add(usages.of(policy)));
         }
         return Answer.of(list);
@@ -218,7 +223,7 @@ public final class PolicyResource {
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
         return new PolicyUsages(
-                        ofKind(image, vhost, isOperator), image.queues(vhost).values())
+                        ofKind(image, vhost, isOperator), image.allQueues(vhost).values())
                 .of(policy);
     }
 }

@@ -88,7 +88,7 @@ public final class QueueListResource {
         return request.json(QueueNames.class);
     }
 
-    private static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
+    static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
         return cluster.answers(
                 ownReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class, whole -> whole);
     }

@@ -31,6 +31,7 @@ import io.leveret.node.control.view.SyncProgress;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,23 +76,20 @@ public final class QueueResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<QueueDefinition> queues = new ArrayList<>();
-        image.definitions()
-                .vhosts()
-                .keySet()
-                .forEach(
-                        vhost -> queues.addAll(image.definitions().queues(vhost).values()));
+        image.definitions().vhosts().keySet().forEach(vhost -> queues.addAll(listed(request, image, vhost)));
         return list(request, cluster, image, queues, Selection.ALL);
     }
 
     private Answer ofVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
         ClusterImage image = resources.imageWith(vhost);
-        return list(
-                request,
-                resources.cluster(),
-                image,
-                image.definitions().queues(vhost).values(),
-                new Selection(vhost, null));
+        return list(request, resources.cluster(), image, listed(request, image, vhost), new Selection(vhost, null));
+    }
+
+    /** Scripts purge and delete what a list shows, so internal queues have a list of their own. */
+    private static Collection<QueueDefinition> listed(ControlRequest request, ClusterImage image, VhostName vhost) {
+        DefinitionsImage definitions = image.definitions();
+        return (request.flag("internal") ? definitions.internalQueues(vhost) : definitions.queues(vhost)).values();
     }
 
     private static Answer list(

@@ -112,7 +112,7 @@ public final class Resources {
     }
 
     /** Returns when the flag is on. Refuses the request while a member is too old for it. */
-    void require(Feature feature) {
+    public void require(Feature feature) {
         if (new FeatureFlags(scope().store().cluster()).isEnabled(feature)) {
             return;
         }

@@ -101,7 +101,7 @@ final class ShovelList {
     private static ShovelView idle(ParameterDefinition parameter) {
         boolean isPaused =
                 parameter.value() instanceof Map<?, ?> value && Boolean.TRUE.equals(value.get(ShovelReader.PAUSED));
-        return ShovelReport.idle(parameter.vhost(), parameter.name(), isPaused);
+        return ShovelReport.idle(parameter, isPaused);
     }
 
     /** Refuses to change a shovel that the configuration of a node defines. */

@@ -107,7 +107,7 @@ public final class VhostResource {
                 .filter(connection -> connection.vhost().equals(vhost.name().value()))
                 .toList();
         boolean isUnused = totals == null && connections.isEmpty();
-        VhostSettings settings = VhostSettings.of(image.definitions(), vhost.name());
+        VhostSettings settings = image.definitions().vhostSettings(vhost.name());
         return new VhostView(
                 vhost.name().value(),
                 vhost.description(),
@@ -162,12 +162,12 @@ public final class VhostResource {
     }
 
     private void storeSettings(ControlRequest request, VhostName name, JsonNode body) {
-        VhostSettings current = VhostSettings.of(resources.cluster().image().definitions(), name);
+        VhostSettings current = resources.cluster().image().definitions().vhostSettings(name);
         VhostSettings wanted = new VhostSettings(
                 body.has("tracing") ? body.path("tracing").asBoolean(false) : current.isTraced(),
                 body.has(QUEUE_TYPE) ? queueType(body.path(QUEUE_TYPE).asString("")) : current.defaultQueueType());
         if (!wanted.equals(current)) {
-            resources.change(request, wanted.change(name));
+            resources.change(request, new DefinitionChange.SetVhostSettings(name, wanted));
         }
     }
 

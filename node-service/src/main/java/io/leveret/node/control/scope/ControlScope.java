@@ -32,6 +32,7 @@ import java.util.function.ToLongFunction;
  * @param bridges the shovels and other bridges of this node
  * @param staticShovels from the configuration of this node
  * @param version the version of the product
+ * @param messageBytesMax the largest message body that clients may publish
  * @param settings the variables in effect, without secrets
  * @param certificates the certificates of the listener with TLS
  */
@@ -55,6 +56,7 @@ public record ControlScope(
         Map<String, String> settings,
         ListenerCertificates.Source certificates,
         String version,
+        int messageBytesMax,
         Randomness randomness,
         SerialExecutor executor) {
 
@@ -112,6 +114,9 @@ public record ControlScope(
          * @return false when nothing was tried, because the node may not lead the queue
          */
         CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to);
+
+        /** Why the mirrors of some queues cannot be planned, as far as this node plans. */
+        Map<QueueName, String> failures();
 
         /** The nodes that should hold a queue in this image, the leader first. */
         List<NodeName> target(ClusterImage image, QueuePlacement queue);

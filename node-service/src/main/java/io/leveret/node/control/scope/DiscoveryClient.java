@@ -33,8 +33,8 @@ public final class DiscoveryClient {
     private final PeerControl peers;
 
     /** @param secret signs the questions */
-    public DiscoveryClient(String secret, NodeClock clock, Randomness randomness) {
-        this(new PeerControl(new ControlSignature(secret), clock, randomness));
+    public DiscoveryClient(String secret, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
+        this(new PeerControl(new ControlSignature(secret), clock, randomness, isTlsRequired));
     }
 
     public DiscoveryClient(PeerControl peers) {

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -186,7 +187,12 @@ public final class ClusterView {
     }
 
     private List<QueueFault> faults(Selection selection) {
-        return scope.replicas().faults().stream().filter(selection::contains).toList();
+        Stream<QueueFault> ofPlacement = scope.planner().failures().entrySet().stream()
+                .map(each -> new QueueFault(
+                        each.getKey().vhost().value(), each.getKey().value(), false, false, each.getValue(), true));
+        return Stream.concat(scope.replicas().faults().stream(), ofPlacement)
+                .filter(selection::contains)
+                .toList();
     }
 
     /** The reports of all live nodes, without those that do not answer. */

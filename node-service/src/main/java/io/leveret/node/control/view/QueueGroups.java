@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -34,6 +35,7 @@ public final class QueueGroups {
 
     /** Most values of arguments are left out, because each queue may have its own routing key for dead letters. */
     private record Flags(
+            QueueKind kind,
             boolean isDurable,
             boolean isExclusive,
             boolean isAutoDelete,
@@ -42,6 +44,7 @@ public final class QueueGroups {
             Set<String> arguments) {
         static Flags of(QueueDefinition queue) {
             return new Flags(
+                    queue.kind(),
                     queue.isDurable(),
                     queue.isExclusive(),
                     queue.isAutoDelete(),
@@ -68,7 +71,7 @@ public final class QueueGroups {
         for (VhostName vhost : image.definitions().vhosts().keySet()) {
             PolicyMatcher matcher = ClusterView.policies(image, vhost);
             Map<Traits, QueueGroup> groups = new LinkedHashMap<>();
-            for (QueueDefinition queue : image.definitions().queues(vhost).values()) {
+            for (QueueDefinition queue : image.definitions().allQueues(vhost).values()) {
                 EffectivePolicy policy = matcher.forQueue(queue);
                 QueuePlacement placement = image.placement(queue.name());
                 Traits traits = new Traits(

@@ -45,14 +45,22 @@ public final class QueueViews {
                 owners.putAll(node.owners());
             }
             if (node.faults() != null) {
-                node.faults()
-                        .forEach(fault -> faults.computeIfAbsent(
-                                        QueueName.of(fault.vhost(), fault.name()), queue -> new HashMap<>())
-                                .put(node.node(), fault));
+                node.faults().forEach(fault -> add(node.node(), fault));
             }
             if (node.queues() != null) {
                 node.queues().forEach(report -> reports.put(QueueName.of(report.vhost(), report.name()), report));
             }
+        }
+    }
+
+    /** A fault of the placement shows at the leader, unless that has one of its own. */
+    private void add(String node, QueueFault fault) {
+        QueueName queue = QueueName.of(fault.vhost(), fault.name());
+        Map<String, QueueFault> byNode = faults.computeIfAbsent(queue, first -> new HashMap<>());
+        if (fault.isOfPlacement()) {
+            byNode.putIfAbsent(Objects.requireNonNullElse(leaderOrLast(image.placement(queue)), node), fault);
+        } else {
+            byNode.put(node, fault);
         }
     }
 

@@ -85,7 +85,7 @@ class AdmissionTest {
             random = new Random(seed);
             List<Admission.Permit> permits = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
-                permits.add(nodes.get(random.nextInt(NODES)).connection(USER, VHOST, time));
+                permits.add(nodes.get(random.nextInt(NODES)).connection(USER, VHOST, Map.of(), time));
                 for (int millis = random.nextInt(6); millis > 0; millis--) {
                     time.advanceMillis(1);
                     assertThat(open()).as("seed %d", seed).isLessThanOrEqualTo(5);
@@ -111,7 +111,7 @@ class AdmissionTest {
             random = new Random(seed);
             List<Admission.Permit> permits = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                permits.add(nodes.get(random.nextInt(NODES)).connection(USER, VHOST, time));
+                permits.add(nodes.get(random.nextInt(NODES)).connection(USER, VHOST, Map.of(), time));
             }
             time.advanceMillis(10_000);
             assertThat(open()).as("seed %d", seed).isEqualTo(5);
@@ -123,19 +123,20 @@ class AdmissionTest {
     void eachLimitHasItsOwnErrorTextAndIsFreedByARelease() {
         build(ServerLimits.usual(Long.MAX_VALUE));
         limitVhost(1);
-        Admission.Permit first = nodes.get(0).connection(USER, VHOST, time);
+        Admission.Permit first = nodes.get(0).connection(USER, VHOST, Map.of(), time);
         assertThat(decision(first)).isNull();
-        assertThat(decision(nodes.get(1).connection(USER, VHOST, time)))
+        assertThat(decision(nodes.get(1).connection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("access to vhost '/' refused for user 'guest': connection limit (1) is reached");
         first.release();
         first.release();
-        assertThat(decision(nodes.get(1).connection(USER, VHOST, time))).isNull();
+        assertThat(decision(nodes.get(1).connection(USER, VHOST, Map.of(), time)))
+                .isNull();
         limitVhost(0);
-        assertThat(decision(nodes.get(2).connection(USER, VHOST, time)))
+        assertThat(decision(nodes.get(2).connection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("access to vhost '/' refused for user 'guest': connection limit (0) is reached");
         limitVhost(-1);
         definitions.agree(new DefinitionChange.SetUserLimit(USER, "max-connections", 1L));
-        assertThat(decision(nodes.get(2).connection(USER, VHOST, time)))
+        assertThat(decision(nodes.get(2).connection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("connection refused for user 'guest': user connection limit (1) is reached");
         definitions.agree(new DefinitionChange.SetUserLimit(USER, "max-channels", 2L));
         assertThat(decision(nodes.get(0).channel(USER, VHOST, time))).isNull();
@@ -147,10 +148,12 @@ class AdmissionTest {
 
     @Test
     void limitsOfANodeCountOnlyItsOwnConnections() {
-        build(new ServerLimits(1, 1, 1));
-        assertThat(decision(nodes.get(0).connection(USER, VHOST, time))).isNull();
-        assertThat(decision(nodes.get(1).connection(USER, VHOST, time))).isNull();
-        assertThat(decision(nodes.get(0).connection(USER, VHOST, time)))
+        build(new ServerLimits(1, 1, 1, Long.MAX_VALUE));
+        assertThat(decision(nodes.get(0).connection(USER, VHOST, Map.of(), time)))
+                .isNull();
+        assertThat(decision(nodes.get(1).connection(USER, VHOST, Map.of(), time)))
+                .isNull();
+        assertThat(decision(nodes.get(0).connection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("connection refused: node connection limit (1) is reached");
         assertThat(decision(nodes.get(0).channel(USER, VHOST, time))).isNull();
         assertThat(decision(nodes.get(0).channel(USER, VHOST, time)))
@@ -160,7 +163,21 @@ class AdmissionTest {
     @Test
     void withoutALimitNoOtherNodeIsAsked() {
         build(ServerLimits.usual(Long.MAX_VALUE));
-        Admission.Permit permit = nodes.get(0).connection(USER, VHOST, time);
+        Admission.Permit permit = nodes.get(0).connection(USER, VHOST, Map.of(), time);
         assertThat(permit.decision().toCompletableFuture()).isCompletedWithValue(null);
+    }
+
+    @Test
+    void connectionsChannelsAndConsumersShareHalfOfTheHeap() {
+        build(ServerLimits.usual(2 << 20));
+        Admission node = nodes.get(0);
+        Admission.Permit large = node.consumer(USER, VHOST, Map.of("a", "x".repeat(1020 << 10)), time);
+        assertThat(decision(large)).isNull();
+
+        assertThat(decision(node.connection(USER, VHOST, Map.of(), time))).contains("limit of 1 MiB");
+        assertThat(decision(node.channel(USER, VHOST, time))).contains("limit of 1 MiB");
+        large.release();
+
+        assertThat(decision(node.connection(USER, VHOST, Map.of(), time))).isNull();
     }
 }

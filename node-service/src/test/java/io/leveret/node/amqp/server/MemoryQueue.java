@@ -91,6 +91,11 @@ final class MemoryQueue implements QueueHandle {
     }
 
     @Override
+    public boolean isDeleted() {
+        return false;
+    }
+
+    @Override
     public QueueName name() {
         return name;
     }

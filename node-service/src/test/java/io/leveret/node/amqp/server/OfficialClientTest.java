@@ -406,6 +406,28 @@ class OfficialClientTest {
         assertThat(channel.queueDeclare().getQueue()).isNotEmpty();
     }
 
+    @Test
+    void theFirstPublishOfAConnectionWaitsForTheEndOfAnAlarm() throws Exception {
+        channel.queueDeclare("held", false, false, false, null);
+        broker.server.connections().block("low on memory");
+        try (Connection brief = factory().newConnection()) {
+            BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+            brief.addBlockedListener(seen::add, () -> {});
+            Channel publisher = brief.createChannel();
+            publisher.confirmSelect();
+            publisher.basicPublish("", "held", null, new byte[0]);
+            publisher.basicPublish("", "held", null, new byte[] {1});
+            assertThat(seen.poll(30, TimeUnit.SECONDS)).isEqualTo("low on memory");
+            GetResponse early = channel.basicGet("held", true);
+
+            broker.server.connections().unblock();
+            publisher.waitForConfirmsOrDie(30_000);
+            assertThat(early).isNull();
+        }
+        assertThat(get(channel, "held", true).getBody()).isEmpty();
+        assertThat(get(channel, "held", true).getBody()).containsExactly(1);
+    }
+
     /** Repeats basic.get, because an earlier publish may not have reached the queue yet. */
     private static GetResponse get(Channel channel, String queue, boolean isAutoAck) {
         return Awaitility.await().until(() -> channel.basicGet(queue, isAutoAck), response -> response != null);

@@ -14,6 +14,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.BrokerAddress;
+import io.leveret.node.bridge.Plans;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.QueueOwner;
@@ -58,9 +59,15 @@ class FederationTest {
                 isExclusive ? new QueueOwner(new NodeName("rabbit1@localhost"), 1, 1) : null));
     }
 
+    private Plans plans() {
+        Plans plans = new Plans();
+        federation.plan(image, plans);
+        return plans;
+    }
+
     /** Each as {@code name < upstream}. */
     private List<String> links() {
-        return federation.plans(image).values().stream()
+        return plans().byTask().values().stream()
                 .map(FederationLink.class::cast)
                 .map(each -> each.name() + " < " + each.upstream().name())
                 .toList();
@@ -97,7 +104,7 @@ class FederationTest {
                 "both",
                 List.of(Map.of("upstream", "north"), Map.of("upstream", "north", "exchange", "other")));
         policy("^x$", Map.of("federation-upstream-set", "both"));
-        assertThat(federation.plans(image).values())
+        assertThat(plans().byTask().values())
                 .extracting(each -> ((FederationLink.OfExchange) each).remoteName())
                 .containsExactlyInAnyOrder("x", "other");
     }
@@ -128,9 +135,9 @@ class FederationTest {
     @Test
     void onlyTheLinksOfAChangedUpstreamGetAnotherPlan() {
         policy("^x$", Map.of("federation-upstream-set", "all"));
-        Map<String, BridgePlan> before = federation.plans(image);
+        Map<String, BridgePlan> before = plans().byTask();
         upstream("north", "elsewhere");
-        Map<String, BridgePlan> after = federation.plans(image);
+        Map<String, BridgePlan> after = plans().byTask();
         assertThat(after.keySet()).isEqualTo(before.keySet());
         assertThat(after.entrySet())
                 .filteredOn(each -> !Objects.equals(each.getValue(), before.get(each.getKey())))
@@ -139,5 +146,27 @@ class FederationTest {
                 .asString()
                 .contains("amqp://elsewhere");
         assertThat(after.values()).allMatch(each -> each.to().addresses().equals(List.of(BrokerAddress.local(VHOST))));
+    }
+
+    @Test
+    void aStoredDefinitionThatIsNotValidFailsOnlyItsOwnLinks() {
+        parameter(UpstreamReader.UPSTREAM, "south", Map.of("uri", "amqp://s/%zz"));
+        policy("^x$", Map.of("federation-upstream-set", "all"));
+        assertThat(links()).containsExactlyInAnyOrder("x < north", "x < east");
+        assertThat(plans().failures())
+                .map(FederationReport::view)
+                .singleElement()
+                .satisfies(link -> {
+                    assertThat(List.of(link.exchange(), link.upstream(), link.status()))
+                            .containsExactly("x", "south", "error");
+                    assertThat(link.error()).contains("the upstream is not valid: uri has a %");
+                });
+
+        parameter(UpstreamReader.SET, "odd", List.of("north"));
+        policy("^q$", Map.of("federation-upstream-set", "odd"));
+        assertThat(plans().failures()).singleElement().asString().contains("upstream set 'odd'");
+
+        policy("^q$", Map.of("federation-upstream-pattern", "("));
+        assertThat(plans().failures()).singleElement().asString().contains("federation-upstream-pattern of policy 'p'");
     }
 }

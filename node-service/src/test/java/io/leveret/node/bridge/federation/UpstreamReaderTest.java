@@ -29,7 +29,8 @@ class UpstreamReaderTest {
 
     @Test
     void defaultsAreThoseOfRabbitMq() {
-        Upstream upstream = UpstreamReader.read(parameter(UpstreamReader.UPSTREAM, LEAST), Map.of());
+        Upstream upstream =
+                UpstreamReader.read(parameter(UpstreamReader.UPSTREAM, LEAST), Map.of(), Upstream.Authors.OPERATOR);
         assertThat(upstream.prefetch()).isEqualTo(1000);
         assertThat(upstream.reconnectSeconds()).isEqualTo(5);
         assertThat(upstream.ackMode()).isEqualTo(AckMode.ON_CONFIRM);
@@ -45,7 +46,9 @@ class UpstreamReaderTest {
     void aMemberOfASetMayChangeSettings() {
         Map<String, Object> value = Map.of("uri", List.of("amqp://a", "amqp://b"), "exchange", "x", "expires", 1000);
         Upstream upstream = UpstreamReader.read(
-                parameter(UpstreamReader.UPSTREAM, value), Map.of("upstream", "north", "exchange", "y", "max-hops", 3));
+                parameter(UpstreamReader.UPSTREAM, value),
+                Map.of("upstream", "north", "exchange", "y", "max-hops", 3),
+                Upstream.Authors.OPERATOR);
         assertThat(upstream.exchange()).isEqualTo("y");
         assertThat(upstream.hopsMax()).isEqualTo(3);
         assertThat(upstream.addresses()).hasSize(2);

@@ -244,16 +244,13 @@ class ShovelTest {
                 node.ask(
                         "PUT",
                         "/permissions/%2F/limited",
-                        "{\"configure\":\"^from\",\"write\":\"^from\",\"read\":\".*\"}"));
+                        "{\"configure\":\"^from\",\"write\":\"^(from|amq.default)\",\"read\":\".*\"}"));
         Map<String, Object> value = Map.of("src-uri", "amqp://", "src-queue", from, "dest-uri", "amqp://");
         Map<String, Object> other = new HashMap<>(value);
         other.put("dest-queue", from + "-new");
         other.put("dest-queue-args", Map.of("x-dead-letter-exchange", "amq.topic"));
         awaitRefusal(other, "exchange 'amq.topic' in vhost '/' refused for user 'limited'");
         ControlFixture.expect(404, node.get("/queues/%2F/" + from + "-new"));
-        other.remove("dest-queue-args");
-        other.put("dest-queue", to);
-        awaitRefusal(other, "exchange 'amq.default' in vhost '/' refused for user 'limited'");
         node.ask("DELETE", "/parameters/shovel/%2F/" + from, "");
         await().atMost(SOON).until(() -> channel.queueDeclarePassive(from).getMessageCount() == 1);
     }

@@ -261,4 +261,21 @@ class AccessTest {
                 .withThrowableThat()
                 .withCauseInstanceOf(LoginsOverloadedException.class);
     }
+
+    @Test
+    void rememberedAnswersAreBoundedForAllUsersTogetherAndGoWithTheirUser() {
+        for (int i = 0; i < 60; i++) {
+            definitions.agree(new DefinitionChange.PutUser(user("u" + i, "")));
+            definitions.agree(new DefinitionChange.PutPermission(
+                    new PermissionDefinition(new UserName("u" + i), ROOT, "", "", "q")));
+        }
+        for (int i = 0; i < 54_000; i++) {
+            assertThat(permissions.allows(new UserName("u" + i % 60), Permission.READ, new QueueName(ROOT, "q" + i)))
+                    .isTrue();
+        }
+        assertThat(permissions.remembered()).isBetween(1, 50_000);
+
+        definitions.agree(new DefinitionChange.DeleteVhost(ROOT));
+        assertThat(permissions.remembered()).isZero();
+    }
 }

@@ -111,6 +111,7 @@ class CodecTest {
                 kinds.add(change.getClass());
             }
         }
+        kinds.add(DefinitionChange.Internal.class); // see InternalStateTest
         assertThat(kinds).containsExactlyInAnyOrder(DefinitionChange.class.getPermittedSubclasses());
     }
 

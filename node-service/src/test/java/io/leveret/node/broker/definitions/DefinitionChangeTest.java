@@ -287,4 +287,33 @@ class DefinitionChangeTest {
         assertThat(image.permission(user, V)).isNull();
         assertThat(image.userLimits(user)).isEmpty();
     }
+
+    @Test
+    void aChainOfAutoDeleteExchangesEndsWithItsLastLinkHoweverLongItIs() {
+        int length = 10_000;
+        vhost();
+        int predeclared = image.exchanges(V).size();
+        queue("end", Map.of());
+        exchange("link0", true);
+        for (int i = 1; i < length; i++) {
+            exchange("link" + i, true);
+            bind("link" + (i - 1), Kind.EXCHANGE, "link" + i);
+        }
+        String last = "link" + (length - 1);
+        bind(last, Kind.QUEUE, "end");
+        DefinitionsImage whole = image;
+
+        for (DefinitionChange change : List.of(
+                new DefinitionChange.DeleteExchange(x(last), false),
+                new DefinitionChange.DeleteQueue(q("end")),
+                new DefinitionChange.Unbind(binding(last, Kind.QUEUE, "end", Map.of())))) {
+            image = whole;
+            assertThat(apply(change)).isEqualTo(Outcome.DELETED);
+            assertThat(image.exchanges(V)).hasSize(predeclared);
+            assertThat(delta.bindingsRemoved()).hasSize(length);
+        }
+        image = whole;
+        apply(new DefinitionChange.DeleteVhost(V));
+        assertThat(bytes(image)).isEqualTo(bytes(DefinitionsImage.EMPTY));
+    }
 }

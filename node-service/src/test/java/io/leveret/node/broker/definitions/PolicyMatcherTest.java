@@ -10,6 +10,7 @@ import io.leveret.model.definition.HaMode;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -214,5 +215,23 @@ class PolicyMatcherTest {
                         .mirroring())
                 .isNull();
         assertThat(merged(Map.of("ha-mode", 5L), Map.of()).mirroring()).isNull();
+    }
+
+    @Test
+    void aPatternThatIsTooCostlyForOneNameFailsForThatNameAloneAndIsReportedOnce() {
+        List<String> warnings = new ArrayList<>();
+        Map<String, Object> keys = Map.of("max-length", 1L);
+        PolicyMatcher matcher = new PolicyMatcher(
+                List.of(
+                        policy("costly", "^(a+)+(?!b)$|b$", ApplyTo.ALL, 1, keys),
+                        policy("rest", "", ApplyTo.ALL, 0, keys)),
+                List.of(),
+                warnings::add);
+
+        assertThat(matcher.forQueue("ab").policy()).isEqualTo("costly");
+        assertThat(warnings).isEmpty();
+        assertThat(matcher.forQueue("a".repeat(200) + "b").policy()).isEqualTo("rest");
+        assertThat(matcher.forExchange("a".repeat(201) + "b").policy()).isEqualTo("rest");
+        assertThat(warnings).singleElement().asString().contains("policy 'costly'", "counts as not matching");
     }
 }

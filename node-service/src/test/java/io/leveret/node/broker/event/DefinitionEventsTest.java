@@ -22,6 +22,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
+import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.runtime.SystemClock;
@@ -47,7 +48,7 @@ class DefinitionEventsTest {
                 .isFalse();
         AuthoredChange authored = new AuthoredChange("ann", applied.delta(), image, applied.image());
         image = applied.image();
-        return DefinitionEvents.of(authored, "secret plan"::equals).stream()
+        return DefinitionEvents.of(authored).stream()
                 .map(DefinitionEventsTest::shown)
                 .toList();
     }
@@ -134,7 +135,7 @@ class DefinitionEventsTest {
                 .containsExactly(
                         "parameter.set {component=vhost-limits, name=limits, value={max-queues=9}, vhost=v}",
                         "vhost.limits.set {max-queues=9, name=limits, vhost=v}");
-        assertThat(events(parameter("vhost-settings", "settings", Map.of("tracing", true))))
+        assertThat(events(new DefinitionChange.SetVhostSettings(V, new VhostSettings(true, null))))
                 .containsExactly(
                         "vhost.updated {default_queue_type=undefined, description=text, name=v, tags=[t], tracing=true}");
         assertThat(events(new DefinitionChange.PutVhost(new VhostDefinition(V, "new", List.of()))))
@@ -142,8 +143,7 @@ class DefinitionEventsTest {
                         "vhost.updated {default_queue_type=undefined, description=new, name=v, tags=[], tracing=true}");
         assertThat(events(new DefinitionChange.PutGlobalParameter("g", 1)))
                 .containsExactly("parameter.set {component=global, name=g, value=1}");
-        assertThat(events(new DefinitionChange.PutGlobalParameter("secret plan", 1)))
-                .isEmpty();
+        assertThat(events(new DefinitionChange.SetFeatureFlag("f", true))).isEmpty();
         assertThat(events(new DefinitionChange.DeleteVhost(V)))
                 .contains("vhost.limits.cleared {name=limits, vhost=v}", "exchange.deleted {name=amq.fanout, vhost=v}")
                 .endsWith("vhost.deleted {name=v}")
@@ -168,15 +168,12 @@ class DefinitionEventsTest {
         List<Message> published = new ArrayList<>();
         List<Runnable> waiting = new ArrayList<>();
         BrokerEvents events = new BrokerEvents(definitions, new SystemClock(), published::add);
-        DefinitionEvents changes = new DefinitionEvents(
-                events,
-                task -> {
-                    if (!waiting.isEmpty()) {
-                        throw new RejectedExecutionException();
-                    }
-                    waiting.add(task);
-                },
-                name -> false);
+        DefinitionEvents changes = new DefinitionEvents(events, task -> {
+            if (!waiting.isEmpty()) {
+                throw new RejectedExecutionException();
+            }
+            waiting.add(task);
+        });
         VhostName main = PredeclaredExchanges.EVENTS.vhost();
         DefinitionChange.Applied applied =
                 new DefinitionChange.PutVhost(new VhostDefinition(V, "", List.of())).applyTo(DefinitionsImage.EMPTY);

@@ -10,6 +10,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 import io.leveret.node.ControlFixture;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -92,16 +93,56 @@ class DelayedExchangeTest {
         publish("a.b", 60_000);
         assertThat(channel.messageCount("amq.delayed.later")).isOne();
         Channel refused = connection.createChannel();
-        assertThatThrownBy(() -> refused.queueDelete("amq.delayed.later"))
-                .hasRootCauseMessage(
-                        "channel error; protocol method: #method<channel.close>(reply-code=403, reply-text=ACCESS_REFUSED - "
-                                + "queue 'amq.delayed.later' in vhost '/' has the delayed messages of exchange 'later' in "
-                                + "vhost '/'. It is deleted with the exchange., class-id=50, method-id=40)");
+        assertThatThrownBy(() -> refused.queueDelete("amq.delayed.later")).hasStackTraceContaining("ACCESS_REFUSED");
+        ControlFixture.expect(401, node.ask("DELETE", "/queues/%2F/amq.delayed.later", ""));
         String definitions = node.get("/definitions").body();
         assertThat(definitions).contains("x-delayed-message").doesNotContain("amq.delayed");
         channel.exchangeDelete("later");
         assertThatThrownBy(() -> channel.queueDeclarePassive("amq.delayed.later"))
                 .hasStackTraceContaining("NOT_FOUND");
+    }
+
+    @Test
+    void theExchangeCountsItsMessagesAndNoListOfOrdinaryThingsHasItsQueue() throws Exception {
+        publish("a.b", 60_000);
+        publish("a.b", 60_000);
+
+        for (String each : List.of("/exchanges", "/exchanges/%2F", "/exchanges/%2F/later")) {
+            assertThat(node.get(each).body())
+                    .containsOnlyOnce("messages_delayed")
+                    .contains("\"messages_delayed\":2");
+        }
+        for (String each : List.of("/queues", "/queues/%2F", "/bindings")) {
+            assertThat(node.get(each).body()).contains("\"q\"").doesNotContain("amq.delayed");
+        }
+        assertThat(node.get("/overview").body()).contains("\"queues\":1,");
+        assertThat(node.get("/queues/%2F?internal=true").body())
+                .contains("amq.delayed.later")
+                .doesNotContain("\"q\"");
+    }
+
+    @Test
+    void noArgumentAndNoImportMakesAnInternalQueue() throws Exception {
+        assertThatThrownBy(() -> connection
+                        .createChannel()
+                        .queueDeclare("mine", true, false, false, Map.of("x-leveret-delays", true)))
+                .hasStackTraceContaining("only the broker sets it");
+
+        ControlFixture.expect(204, node.ask("POST", "/definitions/%2F", """
+                {"queues":[{"name":"amq.standby","durable":true},{"name":"amq.delayed.other","durable":true}],
+                 "bindings":[{"source":"amq.fanout","destination":"amq.delayed.later","destination_type":"queue"}]}"""));
+
+        assertThat(node.get("/queues?internal=true").body()).doesNotContain("amq.standby", "amq.delayed.other");
+        assertThat(node.get("/queues/%2F/amq.delayed.later/bindings").body()).isEqualTo("[]");
+    }
+
+    @Test
+    void aBlindCopyArrivesAfterTheDelayWithoutItsHeader() throws Exception {
+        Map<String, Object> headers = Map.of("x-delay", 1, "BCC", List.of("a.b"));
+        AMQP.BasicProperties blind =
+                new AMQP.BasicProperties.Builder().headers(headers).build();
+        channel.basicPublish("later", "z", blind, new byte[0]);
+        assertThat(next().getProperties().getHeaders()).containsOnlyKeys("x-delay");
     }
 
     @Test

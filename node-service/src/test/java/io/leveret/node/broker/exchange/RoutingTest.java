@@ -7,18 +7,25 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.node.broker.definitions.BindingOrder;
 import io.leveret.node.broker.message.MessageProperties;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RoutingTest {
     private final Map<String, Exchange> exchanges = new HashMap<>();
@@ -36,10 +43,16 @@ class RoutingTest {
                 ExchangeName.of("/", source), new Destination(Kind.EXCHANGE, exchange), key, Map.of());
     }
 
+    private static NavigableSet<BindingDefinition> sorted(BindingDefinition... bindings) {
+        NavigableSet<BindingDefinition> sorted = new TreeSet<>(BindingOrder.INSTANCE);
+        sorted.addAll(List.of(bindings));
+        return sorted;
+    }
+
     private void declare(String name, String type, @Nullable String alternate, BindingDefinition... bindings) {
         ExchangeDefinition definition =
                 new ExchangeDefinition(ExchangeName.of("/", name), type, true, false, false, Map.of());
-        exchanges.put(name, new Exchange(definition, alternate, List.of(bindings)));
+        exchanges.put(name, new Exchange(definition, alternate, sorted(bindings)));
     }
 
     private Routing.Result route(String exchange, Map<String, ?> headers, String... keys) {
@@ -93,10 +106,10 @@ class RoutingTest {
     @Test
     void aTopicExchangeAgreesWithASimpleRecursiveMatcher() {
         long seed = new Random().nextLong();
-        System.out.println("TopicTrie seed " + seed);
+        System.out.println("TopicTable seed " + seed);
         Random random = new Random(seed);
-        String[] words = {"a", "b", "", "*", "#"};
-        for (int round = 0; round < 300; round++) {
+        String[] words = {"a", "ab", "", "a-", "#a", "*", "#"};
+        for (int round = 0; round < 3_000; round++) {
             List<String> patterns = new ArrayList<>();
             for (int i = 0; i < 6; i++) {
                 patterns.add(key(random, words, words.length));
@@ -107,11 +120,11 @@ class RoutingTest {
                     "topic",
                     null,
                     distinct.stream().map(p -> toQueue("t", p, p)).toArray(BindingDefinition[]::new));
-            String key = key(random, words, 3);
+            String key = key(random, words, 5);
             assertThat(queues("t", key))
                     .as("seed %d, key '%s', patterns %s", seed, key, distinct)
                     .isEqualTo(distinct.stream()
-                            .filter(p -> plainlyMatches(TopicTrie.words(p), TopicTrie.words(key)))
+                            .filter(p -> plainlyMatches(TopicTable.words(p), TopicTable.words(key)))
                             .collect(Collectors.toSet()));
         }
     }
@@ -142,6 +155,31 @@ class RoutingTest {
         declare("t", "topic", null, toQueue("t", "q", "#.".repeat(120) + "z"));
         assertThat(queues("t", "a.".repeat(120) + "b")).isEmpty();
         assertThat(queues("t", "a.".repeat(120) + "z")).containsExactly("q");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"direct", "topic"})
+    void theFirstMessageAfterANewBindingLooksAtFewOfTheOthers(String type) {
+        AtomicInteger comparisons = new AtomicInteger();
+        NavigableSet<BindingDefinition> bindings =
+                new TreeSet<BindingDefinition>((a, b) -> {
+                    comparisons.incrementAndGet();
+                    return BindingOrder.INSTANCE.compare(a, b);
+                }) {
+                    @Override
+                    public Iterator<BindingDefinition> iterator() {
+                        throw new AssertionError("all bindings are visited");
+                    }
+                };
+        for (int i = 0; i < 20_000; i++) {
+            bindings.add(toQueue("e", "q" + i, "user." + i + ".login"));
+        }
+        comparisons.set(0);
+
+        exchanges.put("e", new Exchange(of(type, Map.of()), null, bindings));
+
+        assertThat(queues("e", "user.777.login")).containsExactly("q777");
+        assertThat(comparisons).hasValueBetween(1, 500);
     }
 
     @Test
@@ -211,7 +249,7 @@ class RoutingTest {
                         new ExchangeDefinition(
                                 ExchangeName.of("/", "hash"), "x-consistent-hash", true, false, false, arguments),
                         null,
-                        List.of(bindings)));
+                        sorted(bindings)));
     }
 
     @Test
@@ -235,7 +273,7 @@ class RoutingTest {
         Set<String> found = new HashSet<>();
         for (int i = 0; i < 50; i++) {
             Routing.Result result = route("hash", Map.of("id", i), "same");
-            assertThat(result.isByKeys()).isFalse();
+            assertThat(result.basis()).isEqualTo(RouteBasis.PROPERTIES);
             found.addAll(result.queues());
             assertThat(route("hash", Map.of("id", i), "other").queues()).isEqualTo(result.queues());
         }
@@ -255,13 +293,13 @@ class RoutingTest {
                 new Exchange(
                         of("x-delayed-message", Map.of("x-delayed-type", "topic")),
                         null,
-                        List.of(toQueue("e", "q", "a.*"))));
+                        sorted(toQueue("e", "q", "a.*"))));
         assertThat(route("e", Map.of("x-delay", 5), "a.b").queues()).containsExactly("amq.delayed.e");
         assertThat(route("e", Map.of("x-delay", "5"), "z").queues()).containsExactly("amq.delayed.e");
         for (Object none : List.of(-5, 0, "soon")) {
             assertThat(route("e", Map.of("x-delay", none), "a.b").queues()).containsExactly("q");
         }
-        assertThat(route("e", Map.of(), "a.b")).isEqualTo(new Routing.Result(Set.of("q"), false));
+        assertThat(route("e", Map.of(), "a.b")).isEqualTo(new Routing.Result(Set.of("q"), RouteBasis.PROPERTIES));
         assertThat(Exchange.fault(of("x-delayed-message", Map.of("x-delayed-type", "x-delayed-message"))))
                 .contains("Invalid argument, 'x-delayed-type' must be an existing exchange type");
         assertThat(Exchange.fault(of("x-delayed-message", Map.of("x-delayed-type", "fanout"))))
@@ -286,7 +324,6 @@ class RoutingTest {
         declare("a", "fanout", null, toExchange("a", "b", ""), toQueue("a", "qa", ""));
         declare("b", "fanout", null, toExchange("b", "a", ""), toExchange("b", "b", ""), toQueue("b", "qa", ""));
         assertThat(queues("a", "k")).containsExactly("qa");
-        assertThat(exchanges.get("a").isSelfContained()).isFalse();
     }
 
     @Test
@@ -297,7 +334,6 @@ class RoutingTest {
         assertThat(queues("a", "k")).containsExactly("qa");
         assertThat(queues("a", "x")).containsExactly("qb");
         assertThat(queues("a", "nothing")).containsExactly("qc");
-        assertThat(exchanges.get("a").isSelfContained()).isFalse();
     }
 
     @Test
@@ -350,8 +386,8 @@ class RoutingTest {
     void aResultSaysWhetherOnlyRoutingKeysDecidedIt() {
         declare("d", "direct", null, toExchange("d", "h", "k"), toQueue("d", "q", "other"));
         declare("h", "headers", null);
-        assertThat(route("d", Map.of(), "k").isByKeys()).isFalse();
-        assertThat(route("d", Map.of(), "other").isByKeys()).isTrue();
+        assertThat(route("d", Map.of(), "k").basis()).isEqualTo(RouteBasis.PROPERTIES);
+        assertThat(route("d", Map.of(), "other").basis()).isEqualTo(RouteBasis.KEYS);
         assertThat(Exchange.isKnownType("direct")).isTrue();
         assertThat(Exchange.isKnownType("x-random")).isFalse();
     }

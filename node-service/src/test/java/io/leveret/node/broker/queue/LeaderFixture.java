@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
@@ -149,6 +150,10 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueEnd {
                 leader.publish(message(text), null, 0, false);
             }
         });
+    }
+
+    void configure(QueueDefinition queue) {
+        inside(() -> leader.configure(QueueSettings.of(queue, Map.of())));
     }
 
     void configure(Map<String, Object> arguments) {

@@ -107,9 +107,8 @@ class MessageRemovalTest {
 
     @Test
     void delayedMessagesLeaveAtTheirTimesWhereverTheyAre() {
-        queue.configure(DelayQueue.of(new ExchangeDefinition(
-                        ExchangeName.of("/", "e"), DelayQueue.TYPE, true, false, false, Map.of()))
-                .arguments());
+        queue.configure(DelayQueue.of(
+                new ExchangeDefinition(ExchangeName.of("/", "e"), DelayQueue.TYPE, true, false, false, Map.of())));
         publish(delayed("a", 40), delayed("b", 10), delayed("c", 30));
         queue.loop.advanceMillis(9);
         assertThat(queue.deadLetters).isEmpty();
@@ -121,9 +120,8 @@ class MessageRemovalTest {
 
     @Test
     void manyDelayedMessagesLeaveInTheOrderOfTheirTimes() {
-        queue.configure(DelayQueue.of(new ExchangeDefinition(
-                        ExchangeName.of("/", "e"), DelayQueue.TYPE, true, false, false, Map.of()))
-                .arguments());
+        queue.configure(DelayQueue.of(
+                new ExchangeDefinition(ExchangeName.of("/", "e"), DelayQueue.TYPE, true, false, false, Map.of())));
         int count = 5_000;
         for (int i = 0; i < count; i++) {
             // Each delay from 1 to the number of messages, in another order. 2,503 has no common factor with it.

@@ -25,12 +25,19 @@ final class StoredQueue implements QueueHandle {
     int consumers;
     boolean isUnavailable;
     boolean isRefusing;
+    boolean isDeleted;
+    int closedPublishers;
     Runnable beforeCounts = () -> {};
     final List<Message> messages = new ArrayList<>();
     final List<String> settledDeadLetters = new ArrayList<>();
 
     StoredQueue(QueueName name) {
         this.name = name;
+    }
+
+    @Override
+    public boolean isDeleted() {
+        return isDeleted;
     }
 
     @Override
@@ -61,7 +68,9 @@ final class StoredQueue implements QueueHandle {
     }
 
     @Override
-    public void publisherClosed(Publisher publisher) {}
+    public void publisherClosed(Publisher publisher) {
+        closedPublishers++;
+    }
 
     @Override
     public CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options) {

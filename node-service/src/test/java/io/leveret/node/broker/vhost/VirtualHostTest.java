@@ -4,15 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.vhost.BrokerException.Kind;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -41,14 +49,57 @@ class VirtualHostTest extends VhostFixture {
     void theQueueOfCopiesGetsWhatReachesADurableQueue() {
         declare("a");
         assertThat(routed("", "a")).containsExactly("a");
-        now(vhost.declareQueue(new QueueDeclaration(VirtualHost.COPIES, false, true, false, false, Map.of()), ME));
+        now(vhost.declareQueue(new QueueDeclaration(QueueKind.STANDBY_NAME, false, true, false, false, Map.of()), ME));
         now(vhost.declareQueue(new QueueDeclaration("passing", false, false, false, false, Map.of()), ME));
-        assertThat(routed("", "a")).containsExactly("a", VirtualHost.COPIES);
-        assertThat(routed("", VirtualHost.COPIES)).containsExactly(VirtualHost.COPIES);
+        assertThat(routed("", "a")).containsExactly("a", QueueKind.STANDBY_NAME);
+
         assertThat(routed("", "nosuch")).isEmpty();
         assertThat(routed("", "passing")).containsExactly("passing");
         assertThat(vhost.routeCopy(message("", "a")).queues()).hasSize(1);
         assertThat(vhost.routeInside(message("", "a")).queues()).hasSize(1);
+    }
+
+    @Test
+    void neitherTheDefaultExchangeNorAStoredBindingReachesInternalQueues() {
+        declare(QueueKind.STANDBY_NAME);
+        now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct")));
+        now(vhost.declareExchange(exchange("detour", "direct", "alternate-exchange", "")));
+        for (String each : List.of(QueueKind.STANDBY_NAME, "amq.delayed.later")) {
+            assertThat(routed("", each)).isEmpty();
+            assertThat(routed("", "nosuch", "CC", List.of(each))).isEmpty();
+            assertThat(routed("detour", each)).isEmpty();
+            definitions.agree(new DefinitionChange.Bind(new BindingDefinition(
+                    ExchangeName.of("/", "amq.fanout"),
+                    new BindingDefinition.Destination(BindingDefinition.Kind.QUEUE, each),
+                    "",
+                    Map.of())));
+            assertThat(routed("amq.fanout", "")).isEmpty();
+            assertThat(vhost.routeInside(message("", each)).queues()).isEmpty();
+        }
+        assertThat(routed("later", "k", "x-delay", 5)).contains("amq.delayed.later");
+    }
+
+    @Test
+    void internalQueuesDoNotCountAgainstTheLimitOnceAllNodesAgree() {
+        definitions.agree(new DefinitionChange.PutParameter(
+                new ParameterDefinition(ROOT, "vhost-limits", "limits", Map.of("max-queues", 1L), null)));
+        declare(QueueKind.STANDBY_NAME);
+        String full = "cannot declare queue '%s': queue limit in vhost '/' (1) is reached";
+        assertRefused(vhost.declareQueue(queue("a"), ME), Kind.PRECONDITION_FAILED, full.formatted("a"));
+
+        definitions.agree(FeatureFlags.enabling(Feature.INTERNAL_QUEUES.flag()));
+
+        declare("a");
+        now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct")));
+        assertRefused(vhost.declareQueue(queue("b"), ME), Kind.PRECONDITION_FAILED, full.formatted("b"));
+    }
+
+    @Test
+    void copiesNeverBecomeDeadLetters() {
+        declare(QueueKind.STANDBY_NAME);
+        QueueDefinition copies = definitions.image().queue(new QueueName(ROOT, QueueKind.STANDBY_NAME));
+        EffectivePolicy forAll = new EffectivePolicy("all", null, Map.of("dead-letter-exchange", "dead"), null);
+        assertThat(DeadLetterTarget.of(copies, forAll)).isNull();
     }
 
     @Test
@@ -136,14 +187,50 @@ class VirtualHostTest extends VhostFixture {
     }
 
     @Test
-    void theRouteCachesAreBounded() {
-        declare("a");
-        now(vhost.bindQueue("a", "amq.topic", "#", Map.of(), ME));
-        for (int i = 0; i < 25_000; i++) {
-            assertThat(vhost.route(message("amq.topic", "k" + i)).queues()).hasSize(1);
-            vhost.route(message("", "k" + i));
+    void theRoutesOfAllExchangesTogetherAreBounded() {
+        for (int i = 0; i < 200; i++) {
+            declare("q" + i);
+            now(vhost.bindQueue("q" + i, "amq.topic", "#", Map.of(), ME));
         }
-        assertThat(routed("amq.topic", "k1")).containsExactly("a");
+
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(vhost.route(message("amq.topic", "k" + i)).queues()).hasSize(200);
+            assertThat(vhosts.routes().bytes()).isLessThanOrEqualTo(RouteCache.BYTES_MAX);
+        }
+    }
+
+    @Test
+    void aFanoutHasOneRouteForAllKeysWhichGoesWithTheExchange() {
+        declare("a");
+        now(vhost.declareExchange(exchange("news", "fanout")));
+        now(vhost.bindQueue("a", "news", "", Map.of(), ME));
+        routed("news", "first");
+        long one = vhosts.routes().bytes();
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(routed("news", "k" + i)).containsExactly("a");
+        }
+        assertThat(vhosts.routes().bytes()).isPositive().isEqualTo(one);
+
+        now(vhost.deleteExchange("news", false));
+        assertThat(vhosts.routes().bytes()).isZero();
+    }
+
+    @Test
+    void aFanoutWithoutBindingsRoutesByTheKeysOfItsAlternate() {
+        declare("a", "b");
+        now(vhost.declareExchange(exchange("news", "fanout", "alternate-exchange", "")));
+
+        assertThat(routed("news", "a")).containsExactly("a");
+        assertThat(routed("news", "b")).containsExactly("b");
+    }
+
+    @Test
+    void aDeletedVhostIsForgottenWithoutALookUp() {
+        definitions.agree(new DefinitionChange.DeleteVhost(ROOT));
+        definitions.agree(new DefinitionChange.PutVhost(new VhostDefinition(ROOT, "", List.of())));
+
+        assertThat(vhosts.find(ROOT)).isNotSameAs(vhost);
     }
 
     @Test

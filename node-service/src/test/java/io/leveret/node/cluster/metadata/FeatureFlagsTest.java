@@ -74,8 +74,6 @@ class FeatureFlagsTest {
         apply(new ClusterCommand.NodeDown(B, 1));
         apply(new ClusterCommand.ForgetNode(B));
         work(A, 1);
-        assertThat(flags.image().definitions().globalParameters())
-                .containsKey("leveret-release:a")
-                .doesNotContainKey("leveret-release:b");
+        assertThat(flags.image().definitions().internal().releases()).containsOnlyKeys("a");
     }
 }

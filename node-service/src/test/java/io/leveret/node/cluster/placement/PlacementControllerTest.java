@@ -7,11 +7,13 @@ import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
 import io.leveret.node.runtime.ManualExecutor;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -441,5 +443,29 @@ class PlacementControllerTest {
         assertThat(moved).isCompletedWithValue(6);
         assertThat(scene.image.load(n("B")).leaders()).isEqualTo(3);
         assertThat(scene.image.load(n("C")).leaders()).isEqualTo(3);
+    }
+
+    @Test
+    void aQueueThatCannotBePlannedStaysAsItIsAndTheOthersGetTheirMirrors() {
+        Map<String, Object> unreadable = new AbstractMap<>() {
+            @Override
+            public Set<Entry<String, Object>> entrySet() {
+                throw new IllegalStateException("broken by the test");
+            }
+        };
+        scene.apply(new ClusterCommand.Declare(Scene.declaration("bad", unreadable), Scene.nodes("AB")));
+        scene.declare("good", "A");
+        policy(Map.of("ha-mode", "all"));
+        pass(500);
+        controller.bringBack(List.of(Scene.q("bad")));
+
+        assertThat(scene.queue("good").nodes()).hasSize(3);
+        assertThat(scene.queue("bad").nodes()).isEqualTo(Scene.nodes("AB"));
+        assertThat(controller.failures()).containsOnlyKeys(Scene.q("bad"));
+        assertThat(controller.failures().get(Scene.q("bad"))).contains("mirrors stay", "IllegalStateException");
+
+        store.apply(new ClusterCommand.Define(new DefinitionChange.DeleteQueue(Scene.q("bad"))));
+        pass(1);
+        assertThat(controller.failures()).isEmpty();
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class BodyLimitsTest {
     private static void check(String body) {
-        BodyLimits.check(body.getBytes(StandardCharsets.UTF_8), 1 << 20);
+        BodyLimits.check(body.getBytes(StandardCharsets.UTF_8), false, 1 << 20);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
@@ -181,6 +182,46 @@ class MessageActionsTest {
             node.connections().unblock();
         }
         assertThat(drain("from")).containsExactly("from 0");
+    }
+
+    @Test
+    void aMoveEndsWithThePermissionOfItsAuthor() throws Exception {
+        publish("from", 1);
+        ask("PUT", "/users/mover", "{'password':'pw','tags':'management'}");
+        ask("PUT", "/permissions/%2F/mover", "{'configure':'','write':'.*','read':'.*'}");
+        node.connections().block("low on memory");
+        try {
+            expect(201, node.ask("POST", "/queues/%2F/from/moves", MOVE.replace('\'', '"'), "mover"));
+            expect(204, ask("DELETE", "/users/mover", ""));
+        } finally {
+            node.connections().unblock();
+        }
+        assertThat(ended("from").reason()).contains("refused for user 'mover'");
+        assertThat(drain("from")).containsExactly("from 0");
+    }
+
+    @Test
+    void aForgedDeathDoesNotLeadIntoAnInternalQueue() throws Exception {
+        Map<String, Object> death = Map.of(
+                "queue",
+                "amq.standby",
+                "reason",
+                "rejected",
+                "count",
+                1L,
+                "exchange",
+                "",
+                "routing-keys",
+                List.of("x"));
+        channel.basicPublish(
+                "",
+                "from",
+                new AMQP.BasicProperties.Builder()
+                        .headers(Map.of("x-death", List.of(death)))
+                        .build(),
+                new byte[0]);
+        channel.waitForConfirmsOrDie();
+        assertThat(run("from", REQUEUE).kept()).containsOnlyKeys("queue 'amq.standby' is internal");
     }
 
     @Test

@@ -1,0 +1,24 @@
+package io.leveret.admin.web.api;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.stream.Stream;
+import org.springframework.http.HttpMethod;
+import org.springframework.web.method.HandlerMethod;
+
+/** The parameter {@code dry-run}: a request that has it changes nothing. */
+public final class DryRun {
+    private DryRun() {}
+
+    public static boolean isAskedBy(HttpServletRequest request) {
+        return Stream.of("dry-run", "dry_run")
+                .map(request::getParameter)
+                .anyMatch(value -> value != null && !value.equals("false"));
+    }
+
+    static void refuseUnlessHonoured(HttpServletRequest request, HandlerMethod handler) {
+        boolean isQuery = HttpMethod.GET.matches(request.getMethod()) || HttpMethod.HEAD.matches(request.getMethod());
+        if (!isQuery && !handler.hasMethodAnnotation(HasDryRun.class) && isAskedBy(request)) {
+            throw ApiProblem.badRequest("only policies and definitions have a dry run; nothing was changed");
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What users have typed stays text, and their passwords stay theirs. */
+class UsersTextTest extends CtlTest {
+    private void policyIsNamed(String json) {
+        answers.put("GET /policies/%2F", "200 [{\"name\":\"" + json + "\",\"priority\":-1,\"definition\":{}}]");
+    }
+
+    @Test
+    void aNameCannotCommandTheTerminalOrAddARow() {
+        policyIsNamed("a\\u001b[2J\\n\\tb");
+        for (String table : List.of("table", "pretty_table")) {
+            assertThat(run("list_policies", "--formatter", table).out()).contains("a\\033[2J\\012\\011b");
+        }
+        assertThat(run("list_policies", "--formatter", "csv").out()).contains("\"a\\033[2J\n\tb\"");
+        assertThat(run("list_policies", "--formatter", "json").out()).containsIgnoringCase("a\\u001b[2J\\n\\tb");
+    }
+
+    @Test
+    void aNameIsNoFormulaInCsv() {
+        policyIsNamed("=1+1");
+        assertThat(run("list_policies", "--formatter", "csv").out()).contains("\"'=1+1\"", "\"-1\"");
+    }
+
+    @Test
+    void theCookieOnTheCommandLineReplacesTheConfiguredSecret() {
+        policyIsNamed("p");
+        assertThat(run("list_policies", "--erlang-cookie", "clover").status()).isZero();
+        assertThat(run("list_policies", "--erlang-cookie", "hay").err()).contains("another secret");
+    }
+}

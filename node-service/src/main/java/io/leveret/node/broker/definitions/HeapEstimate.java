@@ -1,0 +1,31 @@
+package io.leveret.node.broker.definitions;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that names, arguments and JSON values take. Equal values have equal estimates. Pure. */
+public final class HeapEstimate {
+    private static final int OBJECT_BYTES = 48;
+
+    private HeapEstimate() {}
+
+    /** @param value of a field table or of JSON, whose readers limit the depth */
+    public static long of(@Nullable Object value) {
+        long bytes = OBJECT_BYTES;
+        if (value instanceof String text) {
+            bytes += text.chars().allMatch(each -> each <= 0xff) ? text.length() : 2L * text.length();
+        } else if (value instanceof byte[] octets) {
+            bytes += octets.length;
+        } else if (value instanceof List<?> list) {
+            for (Object each : list) {
+                bytes += of(each);
+            }
+        } else if (value instanceof Map<?, ?> table) {
+            for (Map.Entry<?, ?> each : table.entrySet()) {
+                bytes += OBJECT_BYTES + of(each.getKey()) + of(each.getValue());
+            }
+        }
+        return bytes;
+    }
+}

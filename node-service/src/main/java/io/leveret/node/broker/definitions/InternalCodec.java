@@ -1,0 +1,183 @@
+package io.leveret.node.broker.definitions;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange.DeleteGlobalParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.DeleteParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.PutParameter;
+import io.leveret.node.broker.definitions.DefinitionChange.SetFeatureFlag;
+import io.leveret.node.broker.definitions.DefinitionChange.SetMigration;
+import io.leveret.node.broker.definitions.DefinitionChange.SetRelease;
+import io.leveret.node.broker.definitions.DefinitionChange.SetVhostSettings;
+import io.leveret.node.broker.definitions.InternalState.Release;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between {@link InternalState} and its stored form: parameters with {@link ReservedNames}. Every release can
+ * apply and store those, which feature flags need, because no flag can guard their own form. Reading never fails, since
+ * older releases let users store any value under these names.
+ */
+final class InternalCodec {
+    private static final String TRACING = "tracing";
+    private static final String QUEUE_TYPE = "default-queue-type";
+    private static final String VERSION = "version";
+    private static final String BOOT = "boot";
+    private static final String FEATURES = "features";
+    private static final String SOURCE = "source";
+    private static final String BROKERS = "brokers";
+    private static final String IS_BACK = "back";
+    private static final String DRAINING = "draining";
+    private static final String STARTED_AT = "started-at";
+    private static final String HELD = "held";
+    private static final String AUTHOR = "author";
+
+    private InternalCodec() {}
+
+    /** The change that a stored parameter stands for. */
+    static DefinitionChange put(ParameterDefinition stored) {
+        return ReservedNames.has(stored.component(), stored.name())
+                ? new SetVhostSettings(stored.vhost(), settings(table(stored.value())))
+                : new PutParameter(stored);
+    }
+
+    static DefinitionChange delete(VhostName vhost, String component, String name) {
+        return ReservedNames.has(component, name)
+                ? new SetVhostSettings(vhost, null)
+                : new DeleteParameter(vhost, component, name);
+    }
+
+    /** The change that a stored global parameter stands for. @param value null for its deletion */
+    static DefinitionChange global(String name, @Nullable Object value) {
+        if (name.startsWith(ReservedNames.FLAG_PREFIX)) {
+            return new SetFeatureFlag(name.substring(ReservedNames.FLAG_PREFIX.length()), value != null);
+        } else if (name.startsWith(ReservedNames.RELEASE_PREFIX)) {
+            String node = name.substring(ReservedNames.RELEASE_PREFIX.length());
+            return new SetRelease(node, value == null ? null : release(table(value)));
+        } else if (name.equals(ReservedNames.MIGRATION)) {
+            return new SetMigration(value instanceof Map<?, ?> table ? migration(table) : null);
+        }
+        return value == null ? new DeleteGlobalParameter(name) : new PutGlobalParameter(name, value);
+    }
+
+    /** A global parameter as it is stored. @param value null for its deletion */
+    record Global(String name, @Nullable Object value) {}
+
+    static Global stored(SetFeatureFlag change) {
+        return new Global(ReservedNames.FLAG_PREFIX + change.flag(), change.isOn() ? Boolean.TRUE : null);
+    }
+
+    static Global stored(SetRelease change) {
+        Release release = change.release();
+        return new Global(
+                ReservedNames.RELEASE_PREFIX + change.node(),
+                release == null
+                        ? null
+                        : Map.of(VERSION, release.version(), BOOT, release.boot(), FEATURES, release.features()));
+    }
+
+    static Global stored(SetMigration change) {
+        Migration migration = change.migration();
+        if (migration == null) {
+            return new Global(ReservedNames.MIGRATION, null);
+        }
+        Map<String, Object> value = new HashMap<>(Map.of(
+                SOURCE, migration.source(),
+                BROKERS, migration.brokers(),
+                IS_BACK, migration.isBack(),
+                DRAINING, migration.draining(),
+                STARTED_AT, migration.startedAtMillis(),
+                HELD, migration.held()));
+        UserName author = migration.author();
+        if (author != null) {
+            value.put(AUTHOR, author.value());
+        }
+        return new Global(ReservedNames.MIGRATION, value);
+    }
+
+    static ParameterDefinition stored(VhostName vhost, VhostSettings settings) {
+        String type = settings.defaultQueueType();
+        Map<String, Object> value = type == null
+                ? Map.of(TRACING, settings.isTraced())
+                : Map.of(TRACING, settings.isTraced(), QUEUE_TYPE, type);
+        return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.SETTINGS, value, null);
+    }
+
+    /** The global parameters of an image as they are stored, by name. */
+    static Collection<Global> storedGlobals(DefinitionsImage image) {
+        InternalState state = image.internal();
+        List<Global> all = new ArrayList<>();
+        image.globalParameters().forEach((name, value) -> all.add(new Global(name, value)));
+        state.featureFlags().forEach(flag -> all.add(stored(new SetFeatureFlag(flag, true))));
+        state.releases().forEach((node, release) -> all.add(stored(new SetRelease(node, release))));
+        if (state.migration() != null) {
+            all.add(stored(new SetMigration(state.migration())));
+        }
+        all.sort(Comparator.comparing(Global::name));
+        return all;
+    }
+
+    /** The parameters of all vhosts as they are stored, by vhost, component and name. */
+    static Collection<ParameterDefinition> storedParameters(DefinitionsImage image) {
+        List<ParameterDefinition> all = new ArrayList<>();
+        image.vhosts().keySet().forEach(vhost -> all.addAll(image.parameters(vhost)));
+        image.internal().vhostSettings().forEach((vhost, settings) -> all.add(stored(vhost, settings)));
+        all.sort(Comparator.comparing(ParameterDefinition::vhost)
+                .thenComparing(ParameterDefinition::component)
+                .thenComparing(ParameterDefinition::name));
+        return all;
+    }
+
+    private static VhostSettings settings(Map<?, ?> value) {
+        return new VhostSettings(
+                Boolean.TRUE.equals(value.get(TRACING)), value.get(QUEUE_TYPE) instanceof String type ? type : null);
+    }
+
+    private static Release release(Map<?, ?> value) {
+        return new Release(
+                String.valueOf(value.get(VERSION)),
+                value.get(BOOT) instanceof Number boot ? boot.longValue() : -1,
+                texts(value, FEATURES));
+    }
+
+    private static Migration migration(Map<?, ?> value) {
+        List<Map<String, Object>> held = new ArrayList<>();
+        for (Object each : list(value, HELD)) {
+            Map<String, Object> parameter = new LinkedHashMap<>();
+            table(each).forEach((key, member) -> parameter.put(String.valueOf(key), member));
+            held.add(Collections.unmodifiableMap(parameter));
+        }
+        return new Migration(
+                String.valueOf(value.get(SOURCE)),
+                texts(value, BROKERS),
+                Boolean.TRUE.equals(value.get(IS_BACK)),
+                texts(value, DRAINING),
+                value.get(STARTED_AT) instanceof Number millis ? millis.longValue() : 0,
+                List.copyOf(held),
+                value.get(AUTHOR) instanceof String name && !name.isEmpty() && ShortString.fits(name)
+                        ? new UserName(name)
+                        : null);
+    }
+
+    private static Map<?, ?> table(@Nullable Object value) {
+        return value instanceof Map<?, ?> table ? table : Map.of();
+    }
+
+    private static List<?> list(Map<?, ?> value, String member) {
+        return value.get(member) instanceof List<?> list ? list : List.of();
+    }
+
+    private static List<String> texts(Map<?, ?> value, String member) {
+        return list(value, member).stream().map(String::valueOf).toList();
+    }
+}

@@ -1,0 +1,48 @@
+package io.leveret.node.broker.definitions;
+
+import io.leveret.model.VhostName;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * What the broker keeps for itself. Only the changes of {@link DefinitionChange.Internal} edit it. No list, export or event of
+ * parameters has it. Immutable; any thread.
+ *
+ * @param featureFlags those that are on, also if this release does not know them
+ * @param releases what each node has announced, by the name of the node
+ * @param migration null when none is under way
+ * @param vhostSettings of the vhosts for which any were ever set
+ */
+public record InternalState(
+        TreePSet<String> featureFlags,
+        TreePMap<String, Release> releases,
+        @Nullable Migration migration,
+        TreePMap<VhostName, VhostSettings> vhostSettings) {
+    static final InternalState EMPTY = new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty());
+
+    /** The release that a node runs in one boot, and the feature flags that it knows. */
+    public record Release(String version, long boot, List<String> features) {}
+
+    InternalState withFlag(String flag, boolean isOn) {
+        return new InternalState(
+                isOn ? featureFlags.plus(flag) : featureFlags.minus(flag), releases, migration, vhostSettings);
+    }
+
+    InternalState withRelease(String node, @Nullable Release release) {
+        return new InternalState(featureFlags, with(releases, node, release), migration, vhostSettings);
+    }
+
+    InternalState withMigration(@Nullable Migration next) {
+        return new InternalState(featureFlags, releases, next, vhostSettings);
+    }
+
+    InternalState withSettings(VhostName vhost, @Nullable VhostSettings settings) {
+        return new InternalState(featureFlags, releases, migration, with(vhostSettings, vhost, settings));
+    }
+
+    private static <K, V> TreePMap<K, V> with(TreePMap<K, V> map, K key, @Nullable V value) {
+        return value == null ? map.minus(key) : map.plus(key, value);
+    }
+}

@@ -1,0 +1,28 @@
+package io.leveret.node.broker.definitions;
+
+/** The names under which {@link InternalState} is encoded. A change of a parameter with such a name cannot be constructed. */
+public final class ReservedNames {
+    static final String FLAG_PREFIX = "leveret-feature:";
+    static final String RELEASE_PREFIX = "leveret-release:";
+    static final String MIGRATION = "leveret-migration";
+    static final String SETTINGS_COMPONENT = "vhost-settings";
+    static final String SETTINGS = "settings";
+
+    private ReservedNames() {}
+
+    /** Whether no global parameter can have this name. */
+    public static boolean hasGlobal(String name) {
+        return name.equals(MIGRATION) || name.startsWith(FLAG_PREFIX) || name.startsWith(RELEASE_PREFIX);
+    }
+
+    static boolean has(String component, String name) {
+        return component.equals(SETTINGS_COMPONENT) && name.equals(SETTINGS);
+    }
+
+    static void refuseIf(boolean isReserved, String name) {
+        if (isReserved) {
+            throw new IllegalArgumentException(
+                    "the name '" + name + "' is reserved for the broker. Choose another one");
+        }
+    }
+}

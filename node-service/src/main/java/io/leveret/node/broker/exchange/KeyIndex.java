@@ -1,0 +1,28 @@
+package io.leveret.node.broker.exchange;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.node.broker.definitions.BindingOrder;
+import java.util.NavigableSet;
+
+/**
+ * Searches the bindings of an exchange by key, in logarithmic time. It reads the set that the definitions have, so a new
+ * binding needs no table to be built.
+ *
+ * @param bindings in {@link BindingOrder}
+ */
+record KeyIndex(ExchangeName source, NavigableSet<BindingDefinition> bindings) {
+    /** Adds the destinations of the bindings with exactly this key. */
+    void addEqual(String key, Matches matches) {
+        BindingDefinition next = bindings.ceiling(BindingOrder.before(source, key));
+        while (next != null && next.bindingKey().equals(key)) {
+            matches.add(next.destination());
+            next = bindings.higher(next);
+        }
+    }
+
+    boolean hasKeyStartingWith(String prefix) {
+        BindingDefinition next = bindings.ceiling(BindingOrder.before(source, prefix));
+        return next != null && next.bindingKey().startsWith(prefix);
+    }
+}

@@ -1,0 +1,79 @@
+package io.leveret.node.broker.exchange;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bindings of a topic exchange. Keys are words with dots between them. In a binding key, {@code *} stands for one
+ * word and {@code #} for any number of words, or none.
+ *
+ * <p>The sorted binding keys serve as a trie. A <i>path</i> is the first words of a binding key, each followed by a dot. A
+ * search follows all matching paths at once, word by word. So it costs words times paths, whatever the keys look like.
+ */
+final class TopicTable implements BindingTable {
+    private static final String ONE_WORD = "*";
+    private static final String ANY_WORDS = "#";
+    private static final String ROOT = "";
+
+    private final KeyIndex index;
+
+    TopicTable(KeyIndex index) {
+        this.index = index;
+    }
+
+    @Override
+    public void match(RoutingKeys keys, Matches matches) {
+        keys.routingKeys().forEach(key -> match(key, matches));
+    }
+
+    private void match(String routingKey, Matches matches) {
+        Set<String> paths = new LinkedHashSet<>();
+        enter(ROOT, paths);
+        for (String word : words(routingKey)) {
+            Set<String> next = new LinkedHashSet<>();
+            for (String path : paths) {
+                if (path.equals("#.") || path.endsWith(".#.")) {
+                    enter(path, next);
+                }
+                enter(extended(path, word), next);
+                enter(extended(path, ONE_WORD), next);
+            }
+            paths = next;
+        }
+        for (String path : paths) {
+            index.addEqual(path.equals(ROOT) ? path : path.substring(0, path.length() - 1), matches);
+        }
+    }
+
+    /** Adds a path, and its extensions by #, because # may stand for zero words. */
+    private void enter(@Nullable String path, Set<String> into) {
+        String next = path;
+        while (next != null && into.add(next)) {
+            next = extended(next, ANY_WORDS);
+        }
+    }
+
+    /** The path with one more word; null if no binding key begins so. */
+    private @Nullable String extended(String path, String word) {
+        String prefix = path.concat(word);
+        return index.hasKeyStartingWith(prefix) ? prefix.concat(".") : null;
+    }
+
+    /** Splits a key at its dots. Words may be empty. An empty key has no word. */
+    static List<String> words(String key) {
+        if (key.isEmpty()) {
+            return List.of();
+        }
+        List<String> words = new ArrayList<>();
+        int start = 0;
+        for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', start)) {
+            words.add(key.substring(start, dot));
+            start = dot + 1;
+        }
+        words.add(key.substring(start));
+        return words;
+    }
+}

@@ -1,0 +1,150 @@
+package io.leveret.node.broker.vhost;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.ShortString;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.exchange.Exchange;
+import io.leveret.node.broker.exchange.RouteBasis;
+import io.leveret.node.broker.exchange.Routing;
+import io.leveret.node.broker.exchange.RoutingKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchanges that this node has routed through, with the routes of earlier messages. All of it belongs to one image of
+ * the definitions, and is dropped with it. Any thread. Bound: {@link #BYTES_MAX} of routes for all vhosts together; beyond
+ * that the cache begins again.
+ */
+final class RouteCache {
+    /** About 40,000 routes to one queue each. */
+    static final long BYTES_MAX = 8 << 20;
+
+    private static final int ROUTE_BYTES = 130;
+    private static final int QUEUE_BYTES = 32;
+
+    private final PolicyMatchers policies = new PolicyMatchers();
+    private volatile Generation current = new Generation(DefinitionsImage.EMPTY);
+
+    private static final class Generation {
+        final DefinitionsImage image;
+        final Map<VhostName, Map<String, Entry>> entries = new ConcurrentHashMap<>();
+        final AtomicLong bytes = new AtomicLong();
+
+        Generation(DefinitionsImage image) {
+            this.image = image;
+        }
+    }
+
+    /** Frees the routes, and the image that they belong to. */
+    void clear() {
+        current = new Generation(DefinitionsImage.EMPTY);
+    }
+
+    /** The estimated memory of the routes. */
+    long bytes() {
+        return current.bytes.get();
+    }
+
+    /** The exchange in this image; null if there is none. */
+    @Nullable
+    Entry find(VhostName vhost, String name, DefinitionsImage image) {
+        Generation generation = current;
+        if (generation.image != image) {
+            generation = new Generation(image);
+            current = generation;
+        }
+        return find(vhost, name, generation);
+    }
+
+    private @Nullable Entry find(VhostName vhost, String name, Generation generation) {
+        Map<String, Entry> ofVhost = generation.entries.get(vhost);
+        Entry known = ofVhost == null ? null : ofVhost.get(name);
+        if (known != null) {
+            return known;
+        }
+        DefinitionsImage image = generation.image;
+        // The name of an alternate or dead-letter exchange may be invalid.
+        ExchangeDefinition definition = ShortString.fits(name) ? image.exchange(new ExchangeName(vhost, name)) : null;
+        if (definition == null) {
+            return null;
+        }
+        Entry fresh = new Entry(
+                generation,
+                new Exchange(definition, alternate(definition, image), image.bindingsFrom(definition.name())));
+        generation
+                .entries
+                .computeIfAbsent(vhost, first -> new ConcurrentHashMap<>())
+                .put(name, fresh);
+        return fresh;
+    }
+
+    private @Nullable String alternate(ExchangeDefinition definition, DefinitionsImage image) {
+        return definition.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
+                ? argument
+                : policies.forExchange(image, definition.name()).text(PolicyKeys.ALTERNATE_EXCHANGE);
+    }
+
+    /** Routes a message, and remembers the result if it holds for others. */
+    List<QueueName> route(Entry entry, RoutingKeys keys) {
+        VhostName vhost = entry.exchange.definition().name().vhost();
+        Routing.Result result = Routing.route(entry.exchange, keys, name -> {
+            Entry other = find(vhost, name, entry.generation);
+            return other == null ? null : other.exchange;
+        });
+        List<QueueName> queues = new ArrayList<>(result.queues().size());
+        for (String name : result.queues()) {
+            if (ShortString.fits(name)) {
+                queues.add(new QueueName(vhost, name));
+            }
+        }
+        String key = keys.routingKeys().get(0);
+        if (result.basis() == RouteBasis.NOTHING) {
+            entry.forAnyKey = queues;
+            count(entry.generation, "", queues);
+        } else if (result.basis() == RouteBasis.KEYS && keys.routingKeys().size() == 1) {
+            entry.byKey.put(key, queues);
+            count(entry.generation, key, queues);
+        }
+        return queues;
+    }
+
+    private void count(Generation generation, String key, List<QueueName> queues) {
+        long bytes = ROUTE_BYTES + (long) Character.BYTES * key.length() + (long) QUEUE_BYTES * queues.size();
+        if (generation.bytes.addAndGet(bytes) > BYTES_MAX) {
+            clear();
+        }
+    }
+
+    /** An exchange with its cached routes. */
+    static final class Entry {
+        private final Generation generation;
+        private final Exchange exchange;
+        private final Map<String, List<QueueName>> byKey = new ConcurrentHashMap<>();
+        private volatile @Nullable List<QueueName> forAnyKey;
+
+        private Entry(Generation generation, Exchange exchange) {
+            this.generation = generation;
+            this.exchange = exchange;
+        }
+
+        Exchange exchange() {
+            return exchange;
+        }
+
+        /** The cached route for this routing key; null if there is none. */
+        @Nullable
+        List<QueueName> known(String routingKey) {
+            List<QueueName> always = forAnyKey;
+            return always != null ? always : byKey.get(routingKey);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.UserName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.bridge.BridgeRights;
+import io.leveret.node.bridge.federation.UpstreamReader;
+import io.leveret.node.bridge.shovel.ShovelReader;
+import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.cluster.metadata.FirstDefinitions;
+import io.leveret.node.control.http.ControlRefusal;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who may change a parameter, and whose rights it runs with. The admin has checked the tag policymaker and the vhost of
+ * the parameter. Pure.
+ */
+final class ParameterRights {
+    /** The route for the name is for administrators, and tools tell clusters apart by the id. */
+    private static final Set<String> GLOBALS_OF_ADMINISTRATORS =
+            Set.of(DefinitionsImage.CLUSTER_NAME, FirstDefinitions.CLUSTER_ID);
+
+    private final BridgeRights rights;
+    private final @Nullable UserName user;
+
+    /** @param user who asks; null for the operator */
+    ParameterRights(Permissions permissions, @Nullable UserName user) {
+        this.rights = new BridgeRights(permissions);
+        this.user = user;
+    }
+
+    void checkGlobal(String name) {
+        if (GLOBALS_OF_ADMINISTRATORS.contains(name)) {
+            rights.of(user).administer("global parameter '" + name + "'");
+        }
+    }
+
+    /** For setting, replacing and deleting this parameter. */
+    void checkChange(@Nullable ParameterDefinition parameter) {
+        if (parameter != null && ParameterDefinition.isForAdministrators(parameter.component(), parameter.value())) {
+            rights.of(user).administer(parameter.component() + " '" + parameter.name() + "'");
+        }
+    }
+
+    /**
+     * The parameter to store. To pause or resume a shovel, or to send the same value again, does not lend it the rights
+     * of who does that. Only the operator takes a parameter over by setting its value again.
+     *
+     * @param asked is valid, and has the user as its creator
+     */
+    ParameterDefinition saved(ParameterDefinition asked, @Nullable ParameterDefinition current) {
+        checkChange(current);
+        checkChange(asked);
+        if (current != null
+                && withoutPause(asked).equals(withoutPause(current))
+                && !(user == null && asked.value().equals(current.value()))) {
+            return asked.by(current.creator());
+        }
+        String refusal = refusal(asked);
+        if (refusal != null) {
+            throw ControlRefusal.badRequest("Validation failed\n\n" + refusal + "\n");
+        }
+        return asked;
+    }
+
+    private static Object withoutPause(ParameterDefinition parameter) {
+        if (!(parameter.value() instanceof Map<?, ?> value)) {
+            return parameter.value();
+        }
+        Map<?, ?> rest = new HashMap<>(value);
+        rest.remove(ShovelReader.PAUSED);
+        return rest;
+    }
+
+    /** Policies choose the exchanges and queues of an upstream, so each link checks its own when it runs. */
+    private @Nullable String refusal(ParameterDefinition parameter) {
+        if (parameter.component().equals(ShovelReader.COMPONENT)) {
+            return rights.refusal(Objects.requireNonNull(ShovelReader.read(parameter)));
+        }
+        try {
+            if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
+                UpstreamReader.localVhosts(parameter).forEach(rights.of(user)::enter);
+            }
+            return null;
+        } catch (AccessRefusedException e) {
+            return e.getMessage();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.leveret.node.broker.vhost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.QueueName;
+import io.leveret.node.broker.queue.PublisherKind;
+import io.leveret.node.broker.queue.UsedQueues;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UsedQueuesTest {
+    @Test
+    void aLongLivedPublisherForgetsDeletedQueuesAlsoIfTheirNameReturns() {
+        UsedQueues used = new UsedQueues();
+        StoredQueue lasting = new StoredQueue(QueueName.of("/", "lasting"));
+        used.add(lasting);
+        List<StoredQueue> brief = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            StoredQueue queue = new StoredQueue(QueueName.of("/", "brief"));
+            brief.add(queue);
+            used.add(queue);
+            queue.isDeleted = true;
+        }
+
+        used.close(new InternalPublisher(PublisherKind.EVENTS, new ManualExecutor(new ArrayList<>())));
+
+        assertThat(lasting.closedPublishers).isOne();
+        assertThat(brief).filteredOn(each -> each.closedPublishers > 0).hasSizeLessThan(20);
+    }
+}
