@@ -28,6 +28,8 @@ public abstract class CtlTest {
     public final List<String> requests = new ArrayList<>();
     public HttpServer server;
     public volatile int version = ControlVersion.CURRENT;
+    /** Runs when the answer to a signed request is chosen, so it can change the next one. */
+    public volatile Runnable afterRequest = () -> {};
 
     /** The exit status and the output of a run. */
     public record Run(int status, String out, String err) {}
@@ -68,6 +70,7 @@ public abstract class CtlTest {
         String answer = !isSigned
                 ? "401 {\"error\":\"" + ControlSignature.REFUSED + "\",\"reason\":\"another secret\"}"
                 : answers.getOrDefault(request, "404 {\"error\":\"Object Not Found\",\"reason\":\"Not Found\"}");
+        afterRequest.run();
         byte[] bytes = answer.substring(3).strip().getBytes(UTF_8);
         exchange.sendResponseHeaders(Integer.parseInt(answer.substring(0, 3)), bytes.length == 0 ? -1 : bytes.length);
         exchange.getResponseBody().write(bytes);

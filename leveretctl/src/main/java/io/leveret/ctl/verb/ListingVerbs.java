@@ -1,6 +1,8 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
@@ -19,6 +21,9 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
+    /** After this time the cluster has given up a silent node, and its queues have failed over or are down. */
+    private static final int FIGURES_SECONDS_MAX = 15;
+
     private static final Set<String> QUEUE_COLUMNS = Set.of(
             "arguments",
             "auto_delete",
@@ -193,18 +198,43 @@ public final class ListingVerbs {
 
     private static void queues(Call call) {
         List<String> columns = Listing.columns(call, List.of("name", "messages"), QUEUE_COLUMNS);
-        JsonNode all = ofVhost(call, "queues");
-        call.say("Timeout: " + call.options().getOrDefault("timeout", "60") + ".0 seconds ...");
-        call.say("Listing queues for vhost " + call.vhost() + " ...");
         Predicate<JsonNode> isShown = queue -> {
-            boolean isUp = isUp(queue);
             boolean isAny = call.has("online") == call.has("offline");
-            return (isAny || (isUp == call.has("online")))
+            return (isAny || (isUp(queue) == call.has("online")))
                     && (!call.has("local") || queue.path("node").asString("").equals(call.node()));
         };
-        var shown = Texts.NODES.arrayNode();
-        all.values().stream().filter(isShown).forEach(shown::add);
+        // A paused node cannot ask the others, so it lists what it knows.
+        Predicate<JsonNode> lacksFigures = queues -> columns.stream().anyMatch(ListingVerbs::isFigure)
+                && queues.values().stream().anyMatch(ListingVerbs::isUnresponsive)
+                && !call.client().state().equals("paused");
+        int seconds = Await.seconds(call, FIGURES_SECONDS_MAX);
+        JsonNode shown = Await.result(
+                seconds < 0 ? FIGURES_SECONDS_MAX : Math.min(seconds, FIGURES_SECONDS_MAX),
+                () -> queues(call, isShown),
+                lacksFigures.negate());
+        call.say("Timeout: " + call.options().getOrDefault("timeout", "60") + ".0 seconds ...");
+        call.say("Listing queues for vhost " + call.vhost() + " ...");
         rows(call, columns, shown, ListingVerbs::queueValue);
+        if (lacksFigures.test(shown)) {
+            throw CtlFailure.error(
+                    CtlFailure.TIMED_OUT,
+                    "Some queues are unresponsive, so their cells are empty. See list_unresponsive_queues");
+        }
+    }
+
+    private static JsonNode queues(Call call, Predicate<JsonNode> isShown) {
+        var shown = Texts.NODES.arrayNode();
+        ofVhost(call, "queues").values().stream().filter(isShown).forEach(shown::add);
+        return shown;
+    }
+
+    private static boolean isFigure(String column) {
+        return column.startsWith("message") || column.startsWith("consumer") || column.equals("memory");
+    }
+
+    /** The node that answers waits only a few seconds for the leader of a queue. */
+    private static boolean isUnresponsive(JsonNode queue) {
+        return isUp(queue) && !queue.has("messages");
     }
 
     private static boolean isUp(JsonNode queue) {
@@ -214,12 +244,8 @@ public final class ListingVerbs {
 
     private static void unresponsive(Call call) {
         List<String> columns = Listing.columns(call, List.of("name"), QUEUE_COLUMNS);
-        JsonNode all = ofVhost(call, "queues");
+        JsonNode shown = queues(call, ListingVerbs::isUnresponsive);
         call.say("Listing unresponsive queues for vhost " + call.vhost() + " ...");
-        var shown = Texts.NODES.arrayNode();
-        all.values().stream()
-                .filter(queue -> isUp(queue) && !queue.has("messages"))
-                .forEach(shown::add);
         rows(call, columns, shown, ListingVerbs::queueValue);
     }
 

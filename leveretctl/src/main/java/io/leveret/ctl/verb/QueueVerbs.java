@@ -155,7 +155,7 @@ final class QueueVerbs {
         if (queue.isMissing()) {
             throw CtlFailure.error(CtlFailure.USAGE, "Queue not found");
         }
-        long ready = ControlClient.accepted(queue).body().path("messages_ready").asLong(0);
+        JsonNode ready = ControlClient.accepted(queue).body().path("messages_ready");
         String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
         Answer answer = call.client().ask("DELETE", path(call) + query, null);
         if (answer.isMissing()) {
@@ -168,7 +168,8 @@ final class QueueVerbs {
             throw CtlFailure.error(CtlFailure.USAGE, "Queue is in use");
         }
         ControlClient.accepted(answer);
-        call.say("Queue was successfully deleted with " + ready + " ready messages");
+        String count = ready.isNumber() ? ready.asString() : "an unknown number of";
+        call.say("Queue was successfully deleted with " + count + " ready messages");
     }
 
     private static void purge(Call call) {

@@ -42,6 +42,32 @@ class QueueVerbsTest extends CtlTest {
     }
 
     @Test
+    void aListWaitsForTheFiguresOfASlowQueue() {
+        answers.put("GET /queues/%2F", "200 [{\"name\":\"q\",\"state\":\"running\"}]");
+        afterRequest =
+                () -> answers.put("GET /queues/%2F", "200 [{\"name\":\"q\",\"state\":\"running\",\"messages\":5}]");
+        assertThat(run("list_queues", "-s")).isEqualTo(new Run(0, "q\t5\n", ""));
+    }
+
+    @Test
+    void figuresThatStayUnknownAreNotReportedAsASuccessOrAsZero() {
+        String silent = "{\"name\":\"q\",\"state\":\"running\"}";
+        answers.put("GET /queues/%2F", "200 [" + silent + "]");
+        Run list = run("list_queues", "-s", "--timeout", "1");
+        assertThat(list.status()).isEqualTo(75);
+        assertThat(list.out()).isEqualTo("q\t\n");
+        assertThat(list.err()).contains("list_unresponsive_queues");
+        assertThat(run("list_queues", "-s", "name")).isEqualTo(new Run(0, "q\n", ""));
+
+        answers.put("GET /queues/%2F/q", "200 " + silent);
+        answers.put("DELETE /queues/%2F/q?if-empty=false&if-unused=false", "204");
+        assertThat(run("delete_queue", "q").out()).contains("an unknown number of ready messages");
+
+        answers.put("GET /node/process", "200 {\"state\":\"paused\"}");
+        assertThat(run("list_queues", "-s")).isEqualTo(new Run(0, "q\t\n", ""));
+    }
+
+    @Test
     void queuesAreSynchronisedPurgedAndDeleted() {
         answers.put("GET /queues/%2F/m", "200 {\"name\":\"m\",\"slave_nodes\":[],\"messages_ready\":5}");
         answers.put("GET /queues/%2F/plain", "200 {\"name\":\"plain\"}");

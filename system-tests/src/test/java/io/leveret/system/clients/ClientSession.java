@@ -7,11 +7,8 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
 import java.io.BufferedReader;
 import java.io.File;
-import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -113,7 +110,9 @@ final class ClientSession {
             end(process);
         }
         assertThat(process.waitFor())
-                .as("exit code of %s, which said %s, and to standard error: %s", words, lines, last(errors.toPath()))
+                .as(
+                        "exit code of %s, which said %s, and to standard error: %s",
+                        words, lines, Cluster.lastLines(errors.toPath()))
                 .isZero();
         return this;
     }
@@ -123,11 +122,6 @@ final class ClientSession {
         List<ProcessHandle> started = process.descendants().toList();
         process.destroyForcibly();
         started.forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private static String last(Path errors) throws IOException {
-        List<String> all = Files.readAllLines(errors);
-        return String.join("\n", all.subList(Math.max(0, all.size() - 20), all.size()));
     }
 
     /** Handles a line from the client. The nodes are killed and restarted before this method returns. */

@@ -147,10 +147,10 @@ public abstract class BrokerCluster implements AutoCloseable {
         processes.put(name, builder.start());
     }
 
-    /** The end of a process's log, for a report that is read without the folder. */
-    String lastLines(String name) {
+    /** The end of a log, for a report that is read without the folder. */
+    public static String lastLines(Path log) {
         try {
-            List<String> lines = Files.readAllLines(folder.resolve(name + ".log"));
+            List<String> lines = Files.readAllLines(log);
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
         } catch (IOException e) {
             return e.toString();

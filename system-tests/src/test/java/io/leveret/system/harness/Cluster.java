@@ -395,8 +395,8 @@ public final class Cluster extends BrokerCluster {
             process(name).destroyForcibly().onExit().join();
         }
         assertThat(process(name).isAlive())
-                .withFailMessage(() ->
-                        name + " did not become usable, see " + folder() + ". Its log ends with:\n" + lastLines(name))
+                .withFailMessage(() -> name + " did not become usable, see " + folder() + ". Its log ends with:\n"
+                        + lastLines(folder().resolve(name + ".log")))
                 .isTrue();
     }
 

@@ -42,9 +42,11 @@ class ComposeIT {
             }
             killTheLeader(project);
             replaceAll(project);
-            assertThat(engine.docker(
-                            "exec", project.container("node1"), "rabbitmqctl", "-n", "rabbit@node2", "list_queues"))
-                    .containsPattern(ComposeProject.QUEUE + "\\s+" + ComposeProject.MESSAGES);
+            String node1 = project.container("node1");
+            engine.await("another node counts the messages")
+                    .untilAsserted(() -> assertThat(
+                                    engine.docker("exec", node1, "rabbitmqctl", "-n", "rabbit@node2", "list_queues"))
+                            .containsPattern(ComposeProject.QUEUE + "\\s+" + ComposeProject.MESSAGES));
         }
     }
 
