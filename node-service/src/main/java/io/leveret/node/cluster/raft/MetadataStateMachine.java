@@ -15,7 +15,9 @@ import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -253,6 +256,16 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /** Ratis would keep the group open, and fail every later append. */
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        // A normal stop interrupts the writer, which closes its file.
+        if (!(cause instanceof ClosedChannelException || cause instanceof InterruptedIOException)
+                && getLifeCycleState() == LifeCycle.State.RUNNING) {
+            faults.fatal("the metadata log cannot be written", cause);
+        }
     }
 
     @Override

@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.runtime.FileTree;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.statemachine.StateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,6 +63,18 @@ class LeaderAppendsTest extends MetadataStores {
         stores.get(NAMES.get(0)).raft().division().close();
         await().untilAsserted(() -> assertThat(faults).anyMatch(each -> each.startsWith("Raft has stopped")));
         stop(NAMES.get(0));
+        faults.clear();
+    }
+
+    @Test
+    void aNodeStopsWhenRatisCannotWriteItsLog() throws Exception {
+        startAll();
+        StateMachine.EventApi events =
+                stores.get(NAMES.get(0)).raft().division().getStateMachine().event();
+        events.notifyLogFailed(new ClosedByInterruptException(), null);
+        assertThat(faults).isEmpty();
+        events.notifyLogFailed(new IOException("No space left on device"), null);
+        assertThat(faults).singleElement().asString().startsWith("the metadata log cannot be written");
         faults.clear();
     }
 
