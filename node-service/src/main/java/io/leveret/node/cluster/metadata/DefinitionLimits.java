@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * deletion, or the declaration of something that exists. Any thread.
  */
 public final class DefinitionLimits implements MetadataListener {
-    /** Policies, operator policies and parameters of a vhost, each. A new queue is matched with every policy. */
+    /** Policies, operator policies and parameters of a vhost, and global parameters, each. A new queue is matched with every policy. */
     static final int SETTINGS_MAX = 10_000;
 
     /** A larger policy or parameter is rare, so all others of its vhost can be summed up for it. */
@@ -37,6 +37,7 @@ public final class DefinitionLimits implements MetadataListener {
     // Rounded up from the table in BENCHMARKS.md, without names and arguments.
     private static final int VHOST_BYTES = 1_000;
     private static final int USER_BYTES = 1_000;
+    private static final int PERMISSION_BYTES = 300;
     private static final int EXCHANGE_BYTES = 300;
     private static final int BINDING_BYTES = 300;
     private static final int QUEUE_BYTES = 1_500;
@@ -115,7 +116,25 @@ public final class DefinitionLimits implements MetadataListener {
                     image.parameters(put.parameter().vhost());
             return fault("parameters", change, image, put.parameter(), others, each -> HeapEstimate.of(each.value()));
         }
+        if (change instanceof DefinitionChange.PutGlobalParameter put) {
+            Collection<Object> others = image.globalParameters().values();
+            return fault("global parameters", change, image, put.value(), others, HeapEstimate::of);
+        }
+        if (change instanceof DefinitionChange.PutPermission put) {
+            return permissionsFault(change, image, put.permission().vhost());
+        }
+        if (change instanceof DefinitionChange.PutTopicPermission put) {
+            return permissionsFault(change, image, put.permission().vhost());
+        }
         return null;
+    }
+
+    private @Nullable String permissionsFault(DefinitionChange change, DefinitionsImage image, VhostName vhost) {
+        long most = heapBytes / HEAP_PER_SETTINGS / PERMISSION_BYTES;
+        return image.permissions(vhost).size() + image.topicPermissions(vhost).size() >= most && isNew(change, image)
+                ? "the vhost has reached the limit of " + most + " permissions and topic permissions on node " + self
+                        + ". Delete some, or raise -Xmx"
+                : null;
     }
 
     private <T> @Nullable String fault(
@@ -126,13 +145,13 @@ public final class DefinitionLimits implements MetadataListener {
             Collection<T> others,
             ToLongFunction<T> bytes) {
         if (others.size() >= SETTINGS_MAX && isNew(change, image)) {
-            return "the vhost has reached the limit of " + SETTINGS_MAX + " " + kind + ". Delete some";
+            return "the limit of " + SETTINGS_MAX + " " + kind + " is reached. Delete some";
         }
         long own = bytes.applyAsLong(setting);
         long bytesMax = heapBytes / HEAP_PER_SETTINGS;
         return own > USUAL_SETTING_BYTES && own + sum(others, bytes) > bytesMax && !others.contains(setting)
-                ? "the " + kind + " of the vhost would take more than " + (bytesMax >> 20)
-                        + " MiB, a sixteenth of the heap of node " + self + ". Delete large ones, or raise -Xmx"
+                ? "the " + kind + " would take more than " + (bytesMax >> 20) + " MiB, a sixteenth of the heap of node "
+                        + self + ". Delete large ones, or raise -Xmx"
                 : null;
     }
 

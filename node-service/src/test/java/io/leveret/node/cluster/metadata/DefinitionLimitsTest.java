@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.BindingDefinition;
@@ -13,7 +14,10 @@ import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.TopicPermissionDefinition;
+import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import java.util.List;
@@ -115,6 +119,23 @@ class DefinitionLimitsTest {
 
         assertThat(submit(policy("new", Map.of())).requireRefusal().reason()).contains("10000 policies");
         assertThat(submit(policy("p0", Map.of("max-length", 1L)))).isEqualTo(Outcome.UPDATED);
+    }
+
+    @Test
+    void globalParametersAndPermissionsAreLimited() {
+        UserName user = new UserName("u");
+        submit(new DefinitionChange.PutUser(new UserDefinition(user, "", PasswordHash.SHA_256, List.of())));
+        Outcome parameter = Outcome.CREATED;
+        Outcome permission = Outcome.CREATED;
+        for (int i = 0; i <= DefinitionLimits.SETTINGS_MAX; i++) {
+            parameter = submit(new DefinitionChange.PutGlobalParameter("p" + i, "x"));
+            permission = submit(new DefinitionChange.PutTopicPermission(
+                    new TopicPermissionDefinition(user, VHOST, "e" + i, "", "")));
+        }
+
+        assertThat(parameter.requireRefusal().reason()).contains("10000 global parameters");
+        assertThat(permission.requireRefusal().reason()).contains("3495 permissions", "-Xmx");
+        assertThat(submit(new DefinitionChange.PutGlobalParameter("p0", "y"))).isEqualTo(Outcome.UPDATED);
     }
 
     @Test
