@@ -2,9 +2,12 @@ package io.leveret.node.cluster.placement;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
@@ -82,6 +85,10 @@ public final class PlacementController implements AutoCloseable {
     /** An event arrived that was not processed yet. Written on any thread. */
     private volatile boolean hasMissed = true;
 
+    /** The vhosts whose policies have changed since the last turn, with the definitions before that. */
+    private final Map<VhostName, DefinitionsImage> policiesBefore = new HashMap<>();
+
+    private DefinitionsImage collected = DefinitionsImage.EMPTY;
     private boolean isSweeping;
     /** All queues up to this one were checked; null for none. */
     private @Nullable QueueName sweptTo;
@@ -199,14 +206,13 @@ public final class PlacementController implements AutoCloseable {
             }
             return;
         }
-        executor.execute(() -> collect(delta));
+        executor.execute(() -> collect(delta, image));
     }
 
-    private void collect(ClusterDelta delta) {
-        boolean concernsAll = delta.isReload()
-                || !delta.nodes().isEmpty()
-                || !delta.definitions().policies().isEmpty();
-        if (hasMissed || concernsAll) {
+    private void collect(ClusterDelta delta, ClusterImage image) {
+        delta.definitions().policies().forEach(vhost -> policiesBefore.putIfAbsent(vhost, collected));
+        collected = image.definitions();
+        if (hasMissed || delta.isReload() || !delta.nodes().isEmpty()) {
             hasMissed = false;
             sweep();
         }
@@ -226,8 +232,17 @@ public final class PlacementController implements AutoCloseable {
         planTurn(settings.collect().toNanos());
     }
 
+    /** To match every queue with every policy again would make an import of many policies quadratic. */
+    private void collectPolicies() {
+        policiesBefore.forEach((vhost, before) ->
+                PolicyMatcher.queuesAffected(before, collected, vhost).forEach(each -> concerned.add(each.name())));
+    }
+
     /** Checks all queues, from the first. */
     private void sweep() {
+        // Changes may have passed while another node was the Raft leader.
+        collected = store.cluster().definitions();
+        policiesBefore.clear();
         concerned.clear();
         isSweeping = true;
         sweptTo = null;
@@ -253,7 +268,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private void planTurn(long delayNanos) {
-        if (!isTurnDue && !(concerned.isEmpty() && !isSweeping)) {
+        if (!isTurnDue && (isSweeping || !concerned.isEmpty() || !policiesBefore.isEmpty())) {
             isTurnDue = true;
             executor.schedule(this::turn, delayNanos);
         }
@@ -264,9 +279,14 @@ public final class PlacementController implements AutoCloseable {
         if (!leads()) {
             concerned.clear();
             isSweeping = false;
+            policiesBefore.clear();
             hasMissed = true;
             return;
         }
+        if (Containment.faultOf(this::collectPolicies) != null || concerned.size() > CONCERNED_MAX) {
+            sweep();
+        }
+        policiesBefore.clear();
         if (underWay.size() >= STEPS_MAX) {
             return; // the answers to these steps start the next turn
         }
