@@ -1,8 +1,16 @@
 package io.leveret.node.runtime;
 
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
+
 /** Sets the interrupted state of the current thread. */
 public final class Interruption {
     private Interruption() {}
+
+    /** Whether I/O has failed only because its thread was interrupted, which also closes its file. */
+    public static boolean isShownBy(Throwable failure) {
+        return failure instanceof ClosedChannelException || failure instanceof InterruptedIOException;
+    }
 
     /**
      * Restores the state after an {@link InterruptedException}, so that the owner of the thread sees it. Called where

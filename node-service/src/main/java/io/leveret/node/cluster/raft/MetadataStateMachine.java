@@ -13,11 +13,10 @@ import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
+import io.leveret.node.runtime.Interruption;
 import java.io.File;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ClosedChannelException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -262,8 +261,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         // A normal stop interrupts the writer, which closes its file.
-        if (!(cause instanceof ClosedChannelException || cause instanceof InterruptedIOException)
-                && getLifeCycleState() == LifeCycle.State.RUNNING) {
+        if (!Interruption.isShownBy(cause) && getLifeCycleState() == LifeCycle.State.RUNNING) {
             faults.fatal("the metadata log cannot be written", cause);
         }
     }
