@@ -109,6 +109,26 @@ groups:
             "leveretctl list_set_aside" on that node names their queues and the reason. Bring them back with
             restore_set_aside, or delete them with discard_set_aside: see docs/operating/recovery.md.
 
+      - alert: LeveretBridgeDown
+        expr: leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} shovels, federation links or migration bridges are down on {{ $labels.instance }}"
+          description: >-
+            "leveretctl shovel_status", "federation_status" and "migrate status" give the reason. Messages wait at the
+            source meanwhile.
+
+      - alert: LeveretBridgeBlocked
+        expr: leveret_bridges_blocked > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} bridges of kind {{ $labels.kind }} on {{ $labels.instance }} cannot deliver"
+          description: >-
+            The destination is full, has an alarm, or refuses a message. The status of the bridge names it. Act before the
+            consumer timeout of the source, 30 minutes by default, requeues what the bridge holds.
+
       - alert: LeveretReplicasFaulty
         expr: leveret_replicas_faulty > 0
         for: 2m

@@ -41,6 +41,18 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="LeveretMessagesSetAside",instance="a"}', value: 1}
+  - name: a link that stays down or blocked alerts, and one that reconnects does not
+    interval: 1m
+    input_series:
+      - {series: 'leveret_bridges_down{job="mq",instance="a",kind="shovel"}', values: 1x11}
+      - {series: 'leveret_bridges_down{job="mq",instance="b",kind="federation"}', values: 0x8 1 1 0}
+      - {series: 'leveret_bridges_blocked{job="mq",instance="c",kind="migration"}', values: 1x11}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretBridgeDown",instance="a"}', value: 1}
+          - {labels: '{alertname="LeveretBridgeBlocked",instance="c"}', value: 1}
   - name: a standby that waits, and another program that is down, are no faults
     interval: 1m
     input_series:

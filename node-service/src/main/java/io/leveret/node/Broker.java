@@ -263,7 +263,13 @@ final class Broker implements MemberCommands.OpenBroker {
             await(store.propose(config.firstStart().form(definitions, randomness)), "the cluster to form");
         }
         metrics = new BrokerMetrics(
-                control.figures(), store, replicas, connections(), journal, parts.authenticator.attempts());
+                control.figures(),
+                store,
+                replicas,
+                connections(),
+                journal,
+                parts.authenticator.attempts(),
+                parts.bridges);
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
         await(features.announced(), "the cluster to record this node's feature flags");

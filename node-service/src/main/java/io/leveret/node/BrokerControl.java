@@ -18,6 +18,7 @@ import io.leveret.node.cluster.replication.RestorePage;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.definitions.DefinitionSync;
+import io.leveret.node.control.migration.MigrationFollower;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues;
 import io.leveret.node.control.scope.ListenerCertificates;
@@ -48,6 +49,7 @@ final class BrokerControl {
     static ControlScope connect(BrokerParts parts) {
         ControlScope scope = scope(parts.base.config(), parts.base, parts);
         parts.bridges.followDefinitions(new DefinitionSync(scope));
+        parts.bridges.migrationRounds().repeat(new MigrationFollower(scope)::follow);
         return scope;
     }
 

@@ -131,6 +131,7 @@ final class BrokerParts {
                         vhosts,
                         permissions,
                         () -> amqp.connections().alarm() != null,
+                        base.config().limits().server().messageBytesMax(),
                         loop,
                         base.clock(),
                         base.randomness()),

@@ -37,11 +37,13 @@ class ArchitectureTest {
 
     /** Libraries that only the named packages may use. */
     private static final Map<String, Set<String>> CONFINED = Map.ofEntries(
-            entry("io.netty..", Set.of("runtime", "amqp.wire", "amqp.server", "cluster.peer", "control.http")),
+            entry(
+                    "io.netty..",
+                    Set.of("runtime", "amqp.wire", "amqp.client", "amqp.server", "cluster.peer", "control.http")),
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.raft")),
             entry("io.prometheus..", Set.of("prometheus")),
-            entry("com.rabbitmq..", Set.of("bridge")),
+            entry("com.rabbitmq..", Set.of()),
             entry("java.nio.channels..", Set.of("journal", "runtime", "standby")));
 
     private final JavaClasses classes = MainClasses.read();

@@ -62,7 +62,9 @@ class MigrationApi {
 
     @DeleteMapping("/migration")
     @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> finish(@RequestParam(defaultValue = "false") boolean force) {
-        return ApiResponses.of(commands.apply(MigrationMutations.finish(force)));
+    ResponseEntity<Object> finish(
+            @RequestParam(defaultValue = "false") boolean force,
+            @RequestParam(name = "ignore-clients", defaultValue = "false") boolean isIgnoringClients) {
+        return ApiResponses.of(commands.apply(MigrationMutations.finish(force, isIgnoringClients)));
     }
 }

@@ -31,7 +31,8 @@ final class MigrationMutations {
     }
 
     /** @param isForced although messages or clients are left */
-    static Mutation finish(boolean isForced) {
-        return step("finish", "DELETE", isForced ? PATH.with("force", "true") : PATH, null);
+    static Mutation finish(boolean isForced, boolean isIgnoringClients) {
+        ControlPath path = isIgnoringClients ? PATH.with("ignore-clients", "true") : PATH;
+        return step("finish", "DELETE", isForced ? path.with("force", "true") : path, null);
     }
 }

@@ -50,9 +50,12 @@ class MigrationPages {
             @RequestParam(name = "do") String step,
             @RequestParam(defaultValue = "") String from,
             @RequestParam(defaultValue = ".*") String pattern,
-            @RequestParam(defaultValue = "false") boolean force,
+            @RequestParam Map<String, String> fields,
             Model model,
             RedirectAttributes flash) {
+        boolean force = Boolean.parseBoolean(fields.get("force"));
+        boolean isIgnoringClients = Boolean.parseBoolean(fields.get("ignore-clients"));
+        String amqp = fields.getOrDefault("amqp", "");
         try {
             if (step.equals("check")) {
                 MigrationReport report =
@@ -62,7 +65,9 @@ class MigrationPages {
             }
             String done = switch (step) {
                 case "start" -> {
-                    commands.apply(MigrationMutations.start(Map.of("from", from.strip())));
+                    List<String> brokers =
+                            amqp.isBlank() ? List.of() : List.of(amqp.strip().split("[,\\s]+"));
+                    commands.apply(MigrationMutations.start(Map.of("from", from.strip(), "amqp", brokers)));
                     yield "The definitions are imported, and all queues are ready to migrate. Move the consumers now, then"
                             + " the publishers.";
                 }
@@ -75,8 +80,10 @@ class MigrationPages {
                     yield "Messages now flow back to the source cluster.";
                 }
                 default -> {
-                    commands.apply(MigrationMutations.finish(force));
-                    yield "The migration is finished. Stop the cluster without clients now.";
+                    commands.apply(MigrationMutations.finish(force, isIgnoringClients));
+                    yield force
+                            ? "The migration is ended. Messages may be left behind."
+                            : "The migration is finished. The cluster that was left is empty. Stop it now.";
                 }
             };
             flash.addFlashAttribute("done", done);

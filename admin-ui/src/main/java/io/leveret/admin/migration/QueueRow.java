@@ -23,6 +23,7 @@ public record QueueRow(MovingQueue queue) {
         return switch (queue.state()) {
             case "waiting" -> new Pill("", "on demand", "Messages move when a consumer waits for them");
             case "moving" -> Pill.of("ok", "moving");
+            case "blocked" -> Pill.of("warn", "blocked");
             case "error" -> Pill.of("bad", "failed");
             default -> Pill.of("busy", queue.state());
         };

@@ -10,6 +10,7 @@ import io.leveret.admin.web.page.Alarms;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.BridgeSummary;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
@@ -60,6 +61,7 @@ class OverviewPage {
         model.addAttribute("alarms", Alarms.of(cluster));
         model.addAttribute("dead", DownNodeNotice.all(cluster, queues, clock));
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
+        model.addAttribute("bridges", frame.isMonitoring() ? bridges() : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
@@ -69,6 +71,13 @@ class OverviewPage {
         model.addAttribute("spans", Charts.SPANS.keySet());
         model.addAttribute("charts", charts.of(span));
         return "overview/page";
+    }
+
+    /** Nodes of earlier releases do not know the question. */
+    private List<BridgeNotice> bridges() {
+        return BridgeNotice.all(queries.find(ControlPath.of("bridges"), BridgeSummary[].class)
+                .map(List::of)
+                .orElse(List.of()));
     }
 
     private static List<Total> totals(OverviewView overview, List<QueueSafety> queues) {

@@ -15,8 +15,8 @@ import io.leveret.model.control.Value;
 import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.ShovelView;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -24,20 +24,10 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Shovels: the shovels with their states, and a form for a new one. */
+/** Admin &gt; Shovels: the shovels with their states, and a form to add or edit one. */
 @Page
 class ShovelPages {
     private static final String PAUSED = "paused";
-    /** The fields of the form that are keys of the definition. */
-    private static final List<String> KEYS = List.of(
-            "src-uri",
-            "src-queue",
-            "src-exchange",
-            "src-exchange-key",
-            "dest-uri",
-            "dest-queue",
-            "dest-exchange",
-            "ack-mode");
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -49,7 +39,15 @@ class ShovelPages {
 
     @GetMapping("/shovels")
     @RequiresTag(Tag.POLICYMAKER)
-    String shovels(@ModelAttribute("frame") PageFrame frame, Model model) {
+    String shovels(
+            @RequestParam(required = false) @Nullable String edit,
+            @RequestParam(name = "in", defaultValue = "/") String vhost,
+            @ModelAttribute("frame") PageFrame frame,
+            Model model) {
+        if (edit != null) {
+            NoAccessException.unlessPolicies(frame.user(), vhost);
+        }
+        model.addAttribute("form", edit == null ? ShovelForm.NEW : new ShovelForm(vhost, edit, stored(vhost, edit)));
         model.addAttribute(
                 "rows",
                 queries.list(ControlPath.of("shovels"), ShovelView.class).stream()
@@ -93,7 +91,7 @@ class ShovelPages {
                     pause(vhost, name, false);
                     done(flash, name, "is resumed");
                 }
-                default -> save(fields, vhost, name.strip(), flash);
+                default -> save(fields, vhost, fields.containsKey("editing") ? name : name.strip(), flash);
             }
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
@@ -110,22 +108,30 @@ class ShovelPages {
             flash.addFlashAttribute("refused", "A shovel needs a name.");
             return;
         }
-        Map<String, Object> definition = new LinkedHashMap<>();
-        KEYS.forEach(key -> {
-            String value = fields.getOrDefault(key, "").strip();
-            if (!value.isEmpty()) {
-                definition.put(key, value);
-            }
-        });
+        Map<String, Object> definition;
+        try {
+            definition = new ShovelForm(vhost, name, fields.containsKey("editing") ? stored(vhost, name) : Map.of())
+                    .with(fields);
+        } catch (IllegalArgumentException e) {
+            flash.addFlashAttribute("refused", e.getMessage());
+            return;
+        }
         put(vhost, name, definition);
         done(flash, name, "is saved");
     }
 
-    private void pause(String vhost, String name, boolean isPaused) {
+    private Map<String, Object> stored(String vhost, String name) {
         Object value = queries.get(ShovelMutations.path(vhost, name), ParameterView.class)
                 .value();
         Map<String, Object> definition = new LinkedHashMap<>();
-        ((Map<?, ?>) value).forEach((key, each) -> definition.put(String.valueOf(key), each));
+        if (value instanceof Map<?, ?> keys) {
+            keys.forEach((key, each) -> definition.put(String.valueOf(key), each));
+        }
+        return definition;
+    }
+
+    private void pause(String vhost, String name, boolean isPaused) {
+        Map<String, Object> definition = stored(vhost, name);
         definition.remove(PAUSED);
         if (isPaused) {
             definition.put(PAUSED, true);

@@ -28,7 +28,7 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
         return switch (shovel.state()) {
             case "running" ->
                 "blocked".equals(shovel.blockedStatus())
-                        ? new Pill("warn", "blocked", "The destination is blocked by a resource alarm")
+                        ? new Pill("warn", "blocked", "The destination has a resource alarm, or refuses a message")
                         : Pill.of("ok", "running");
             case "terminated" -> Pill.of("bad", "failed");
             case "paused" -> Pill.of("", "paused");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.view.BridgeSummary;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -63,5 +64,26 @@ class ShovelPagesTest extends WithoutBrowserTest {
                         .contains("\"src-queue\":\"a\"", "\"dest-uri\":\"amqp://b\"")
                         .doesNotContain("dest-queue"));
         assertThat(get("/shovels").body()).contains("The shovel new is saved.");
+    }
+
+    @Test
+    void theFormForAnEditHasTheStoredValuesWithoutThePassword() throws Exception {
+        NODE.shows("/shovels", List.of());
+        Map<String, Object> value = Map.of("src-uri", "amqp://u:secret@a", "ack-mode", "no-ack", "src-delete-after", 7);
+        NODE.shows(
+                "/parameters/shovel/%2F/s", Map.of("vhost", "/", "component", "shovel", "name", "s", "value", value));
+        logIn("guest", "pw");
+
+        assertThat(get("/shovels?edit=s&in=%2F").body())
+                .contains("Edit shovel s", "value=\"amqp://u:*****@a\"", "value=\"7\"", "value=\"no-ack\" selected")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void theOverviewSaysThatLinksAreDown() throws Exception {
+        NODE.shows("/bridges", List.of(new BridgeSummary("shovel", 3, 1, 2), new BridgeSummary("federation", 4, 0, 0)));
+        logIn("guest", "pw");
+
+        assertThat(get("/").body()).contains("3 shovels: 1 down, 2 blocked.").doesNotContain("federation link");
     }
 }

@@ -50,12 +50,15 @@ final class MigrateVerb {
                         Option.value(
                                 "--from",
                                 "<uri>",
-                                "check, start: the HTTP API of the source cluster, as http://user:password@host:15672"),
+                                "check, start: the HTTP API of the source cluster, as http://user:password@host:15672. https takes ?cacertfile=, certfile= and keyfile="),
                         Option.value(
                                 "--file", "<definitions>", "check: an exported definitions file in place of --from"),
                         Option.value("--amqp", "<uri,...>", "start: the AMQP URIs of the source cluster"),
                         Option.flag("--all", "check, start: also lists the objects that need no attention"),
-                        Option.flag("--force", "finish: finishes even if messages or clients remain")));
+                        Option.flag(
+                                "--ignore-clients",
+                                "finish: finishes although clients remain, but only if no message does"),
+                        Option.flag("--force", "finish: abandons the migration, even if messages remain")));
     }
 
     private static void run(Call call) {
@@ -168,7 +171,9 @@ final class MigrateVerb {
     }
 
     private static void estimate(Call call, MigrationReport report) {
-        if (report.messages() != null && report.bytes() != null) {
+        if (report.messages() == null && !call.has(FILE)) {
+            call.say("The source cluster has no statistics for some queues. 'migrate status' counts their messages.");
+        } else if (report.messages() != null && report.bytes() != null) {
             String free = report.diskFree() == null
                     ? ""
                     : String.format(
@@ -203,13 +208,14 @@ final class MigrateVerb {
         if (view.error() != null) {
             call.print("Error: " + view.error());
         }
+        view.faults().forEach(each -> call.print("Error: " + each));
         Listing queues = new Listing(
                 call, List.of("vhost", "name", "left", "per_second", "seconds_left", "moved", "state", "reason"));
         for (MovingQueue each : view.queues()) {
             queues.add(Map.of(
                     "vhost", text(each.vhost()),
                     "name", text(each.name()),
-                    "left", text(each.left()),
+                    "left", text(Objects.requireNonNullElse(each.left(), "unknown")),
                     "per_second", text(each.perSecond()),
                     "seconds_left", text(each.secondsLeft()),
                     "moved", text(each.moved()),
@@ -217,7 +223,8 @@ final class MigrateVerb {
                     "reason", text(each.reason())));
         }
         queues.printStream();
-        call.say(view.clients().size() + " clients are still connected to the source cluster"
+        call.say(view.clients().size() + " clients are still connected to "
+                + (view.direction().equals(MigrationView.BACK) ? "this" : "the source") + " cluster"
                 + (view.clients().isEmpty() ? "." : ":"));
         Listing clients = new Listing(call, List.of("client", "address", "user", "vhost", "protocol"));
         for (RemainingClient each : view.clients()) {
@@ -244,16 +251,21 @@ final class MigrateVerb {
     }
 
     private static void finish(Call call) {
-        String query = call.has(FORCE) ? "?force=true" : "";
+        String query = call.has(FORCE) ? "?force=true" : call.has("ignore-clients") ? "?ignore-clients=true" : "";
         Answer answer = accepted(call.client().ask("DELETE", PATH + query, null));
         MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
         for (MigrationFinding each : report.findings()) {
             if (each.result().equals(MigrationFinding.IMPOSSIBLE)) {
-                call.print("Error: " + each.name() + " in vhost " + Objects.requireNonNullElse(each.vhost(), "") + ": "
-                        + each.note());
+                String what = each.vhost() == null ? "" : each.name() + " in vhost " + each.vhost() + ": ";
+                call.print("Error: " + what + each.note());
             }
         }
-        call.say("The migration is finished, with " + count(report, MigrationFinding.DIFFERENT)
-                + " shovels and upstreams added. Stop the cluster without clients now.");
+        String added = count(report, MigrationFinding.DIFFERENT) + " shovels and upstreams added.";
+        if (report.left() == null) {
+            call.say("The migration is finished, with " + added + " The cluster that was left is empty. Stop it now.");
+        } else {
+            call.print("The migration is ended, with " + added + " Keep the data of the cluster that was left: "
+                    + report.left() + ".");
+        }
     }
 }

@@ -37,6 +37,9 @@ final class Bridge {
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The pause before a refused message is published again doubles from this, up to a second or a minute. */
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     /** Definitions are compared with those of the source every so many seconds, and after a failure less often. */
     private static final int DEFINITIONS_SECONDS = 10;
 
@@ -63,6 +66,9 @@ final class Bridge {
         List<BrokerAddress> shuffled(List<BrokerAddress> addresses);
 
         String clusterName();
+
+        /** Counts messages for the whole node. */
+        void moved(int count);
     }
 
     /** Set by {@link #goOn}. */
@@ -81,6 +87,8 @@ final class Bridge {
     private boolean isStopped;
     private int failures;
     private @Nullable String lastReason;
+    /** One object for all runs, because the target queue keeps it. */
+    private final Runnable whenConsumersLeave = this::reviewDemand;
 
     /**
      * @param timers runs the timer of the next attempt
@@ -175,6 +183,14 @@ final class Bridge {
             next.checkComplete();
         } catch (BridgeException e) {
             fail(next, String.valueOf(e.getMessage()));
+            progress.idle(e.isHarmless());
+        }
+    }
+
+    private void reviewDemand() {
+        Run current = run;
+        if (current != null && current.transfer != null) {
+            current.askDemand(false);
         }
     }
 
@@ -231,9 +247,10 @@ final class Bridge {
         private @Nullable Source source;
         private @Nullable Target target;
         private @Nullable Stamp stamp;
-        private @Nullable Transfer transfer;
+        private volatile @Nullable Transfer transfer;
         private boolean isPaused = plan.from().isOnDemand();
         private boolean hasMoved;
+        private int refusals;
         /** So many messages had come when definitions were read at the source: these have their queues. */
         private long takenBeforeDefinitions;
 
@@ -261,7 +278,7 @@ final class Bridge {
             progress.running(from, to, fault);
             if (isPaused) {
                 progress.idle(true);
-                askDemand();
+                askDemand(true);
             }
             if (plan.from().place() instanceof SourcePlace.Queue queue && queue.isOfCopies()) {
                 measureLag();
@@ -283,8 +300,8 @@ final class Bridge {
         }
 
         @Override
-        public boolean hasNewDefinitions(long number) {
-            if (plan.definitions() == null || number <= takenBeforeDefinitions) {
+        public boolean hasNewDefinitions(long tag) {
+            if (plan.definitions() == null || tag <= takenBeforeDefinitions) {
                 return false;
             }
             String fault = followDefinitions();
@@ -321,7 +338,7 @@ final class Bridge {
                     attempt.with(each);
                     return each;
                 } catch (BridgeException e) {
-                    last = new BridgeException(each + ": " + e.getMessage());
+                    last = new BridgeException(each + ": " + e.getMessage(), e.isHarmless());
                 }
             }
             throw last;
@@ -337,16 +354,16 @@ final class Bridge {
         }
 
         /** Asks without this bridge's thread, which exists only while there is something to do. */
-        private void askDemand() {
+        private void askDemand(boolean isRepeating) {
             Target asked = Objects.requireNonNull(target);
-            asked.demand()
+            asked.demand(whenConsumersLeave)
                     .whenComplete((answer, failure) -> timers.execute(() -> {
-                        if (run == this) {
-                            if (failure == null) {
-                                follow(answer);
-                            }
+                        if (run == this && failure == null) {
+                            follow(answer);
+                        }
+                        if (run == this && isRepeating) {
                             boolean isQuiet = failure != null || answer.consumers() == 0;
-                            timers.schedule(this::askDemand, isQuiet ? IDLE_NANOS : DEMAND_NANOS);
+                            timers.schedule(() -> askDemand(true), isQuiet ? IDLE_NANOS : DEMAND_NANOS);
                         }
                     }));
         }
@@ -374,6 +391,7 @@ final class Bridge {
                 Transfer current = transfer;
                 if (run == this && current != null) {
                     task.accept(current);
+                    progress.held(current.held());
                     checkComplete();
                 }
             });
@@ -397,18 +415,56 @@ final class Bridge {
                     return;
                 }
                 lag.add();
-                Message stamped = Objects.requireNonNull(stamp).on(message, clock.currentTimeMillis());
-                if (stamped == null) {
-                    acknowledge(message.tag(), false);
-                } else {
-                    it.taken(new SourceMessage(message.tag(), stamped, message.isRedelivered()));
+                it.taken(message);
+            });
+        }
+
+        @Override
+        public void stuck(long tag, String reason) {
+            here(it -> {
+                if (!it.isStuck()) {
+                    holdUp("a message stays at the source, with all after it: " + reason);
+                }
+                it.stuck(tag);
+            });
+        }
+
+        @Override
+        public void confirmed(List<Long> tags) {
+            here(it -> {
+                moved(it.confirmed(tags));
+                if (refusals > 0 && !it.isResting()) {
+                    refusals = 0;
+                    if (!it.isStuck()) {
+                        progress.heldUp(null);
+                    }
                 }
             });
         }
 
         @Override
-        public void confirmed(long number, boolean isMultiple) {
-            here(it -> moved(it.confirmed(number, isMultiple)));
+        public void refused(List<Long> tags, String reason, boolean isRetryCheap) {
+            here(it -> {
+                if (plan.ackMode() != AckMode.ON_CONFIRM) {
+                    // The message has left its source, and so would all after it.
+                    fail(this, reason);
+                } else if (it.refused(tags)) {
+                    long most = TimeUnit.SECONDS.toNanos(isRetryCheap ? 1 : PAUSE_SECONDS_MAX);
+                    long pause = Math.min(most, RETRY_NANOS << Math.min(refusals++, 20));
+                    timers.schedule(() -> here(Transfer::retry), pause);
+                    if (!it.isStuck()) {
+                        holdUp(reason);
+                    }
+                }
+            });
+        }
+
+        private void holdUp(String reason) {
+            if (!reason.equals(lastReason)) {
+                lastReason = reason;
+                LOG.warn("{} is blocked: {}", plan.shown(), reason);
+            }
+            progress.heldUp(reason);
         }
 
         private void moved(int count) {
@@ -416,11 +472,12 @@ final class Bridge {
                 hasMoved = true;
                 lag.moved(count);
                 progress.moved(count);
+                ends.moved(count);
             }
         }
 
         @Override
-        public void unroutable(Message message) {
+        public void unroutable() {
             here(it -> {
                 if (plan.to().queue() == null) {
                     progress.unroutable();
@@ -444,8 +501,13 @@ final class Bridge {
         }
 
         @Override
-        public void publish(long number, SourceMessage message) {
-            Objects.requireNonNull(target).publish(number, message.message(), message.isRedelivered());
+        public void publish(SourceMessage message) {
+            Message stamped = Objects.requireNonNull(stamp).on(message, clock.currentTimeMillis());
+            if (stamped == null) {
+                here(it -> it.confirmed(List.of(message.tag())));
+                return;
+            }
+            Objects.requireNonNull(target).publish(message.tag(), stamped, message.isRedelivered());
             if (plan.ackMode() != AckMode.ON_CONFIRM) {
                 moved(1);
             }

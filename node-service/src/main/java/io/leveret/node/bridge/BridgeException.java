@@ -2,7 +2,19 @@ package io.leveret.node.bridge;
 
 /** A bridge cannot run now. The message tells an operator why, and never has a password. */
 public final class BridgeException extends Exception {
+    private final boolean isHarmless;
+
     public BridgeException(String reason) {
+        this(reason, false);
+    }
+
+    /** @param isHarmless there is nothing to move, so nobody needs to act */
+    BridgeException(String reason, boolean isHarmless) {
         super(reason, null, false, false);
+        this.isHarmless = isHarmless;
+    }
+
+    boolean isHarmless() {
+        return isHarmless;
     }
 }

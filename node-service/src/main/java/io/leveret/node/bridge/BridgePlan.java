@@ -2,12 +2,35 @@ package io.leveret.node.bridge;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What one bridge does. A running bridge goes on while the next plan equals its own. */
 public interface BridgePlan {
+    /** The feature that a bridge serves. */
+    enum Kind {
+        SHOVEL,
+        FEDERATION,
+        MIGRATION;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * What operators know a bridge by.
+     *
+     * @param name of the shovel, or of the queue or exchange here
+     * @param upstream empty unless it is a federation link
+     */
+    record Label(Kind kind, VhostName vhost, String name, String upstream) {}
+
+    Label label();
+
     /** A name for logs. */
     String shown();
 

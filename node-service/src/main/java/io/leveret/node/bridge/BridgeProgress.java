@@ -25,7 +25,7 @@ public final class BridgeProgress {
      * @param moved messages since this node runs the bridge
      * @param movedAtMillis when the last one was moved; 0: none was
      * @param unroutable messages that no queue of the target got
-     * @param isIdle the bridge works on demand, and no consumer waits now
+     * @param isIdle there is nothing to move: no consumer waits, or the source queue does not exist
      * @param left messages that are not moved yet; negative unless the source has copies of publishes
      * @param upToMillis what was published until this time, since 1970, has been moved; 0: not known
      */
@@ -42,6 +42,11 @@ public final class BridgeProgress {
             boolean isIdle,
             long left,
             long upToMillis) {
+        /** Whether the last attempt has failed, and somebody should look. */
+        public boolean isDown() {
+            return state != State.RUNNING && reason != null && !isIdle;
+        }
+
         /** When this state began, in UTC, as the API writes times. */
         public String since() {
             return TIMES.format(Instant.ofEpochMilli(sinceMillis));
@@ -69,6 +74,8 @@ public final class BridgeProgress {
     private boolean isIdle;
     private long left = -1;
     private long upToMillis;
+    private @Nullable String heldUpBy;
+    private volatile int held;
     private volatile Snapshot now;
 
     BridgeProgress(NodeClock clock) {
@@ -81,10 +88,10 @@ public final class BridgeProgress {
         return new Snapshot(
                 state,
                 sinceMillis,
-                reason,
+                heldUpBy == null ? reason : heldUpBy,
                 from,
                 to,
-                isBlocked,
+                isBlocked || heldUpBy != null,
                 moved,
                 movedAtMillis,
                 unroutable,
@@ -98,7 +105,9 @@ public final class BridgeProgress {
     }
 
     void starting() {
+        boolean wasIdle = state == State.TERMINATED && isIdle;
         enter(State.STARTING, reason, null, null);
+        idle(wasIdle);
     }
 
     /** @param fault what does not work although the bridge runs; null: all does */
@@ -118,6 +127,8 @@ public final class BridgeProgress {
         from = newFrom;
         to = newTo;
         isBlocked = false;
+        heldUpBy = null;
+        held = 0;
         isIdle = false;
         now = snapshot();
     }
@@ -131,6 +142,21 @@ public final class BridgeProgress {
     void blocked(boolean isBlockedNow) {
         isBlocked = isBlockedNow;
         now = snapshot();
+    }
+
+    /** @param why no message can move now; null when they can again */
+    void heldUp(@Nullable String why) {
+        heldUpBy = why;
+        now = snapshot();
+    }
+
+    /** @param count messages that the source has delivered, and still has */
+    void held(int count) {
+        held = count;
+    }
+
+    int held() {
+        return held;
     }
 
     void idle(boolean isIdleNow) {

@@ -3,6 +3,7 @@ package io.leveret.node.bridge;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.view.BridgeSummary;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.queue.PublisherKind;
@@ -16,10 +17,12 @@ import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.TaskOwner;
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -33,7 +36,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +63,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
      * What bridges need of their node.
      *
      * @param isBlocked whether an alarm blocks publishers
+     * @param messageBytesMax a larger message stays at the other broker
      * @param executor an event loop
      */
     public record Dependencies(
@@ -65,6 +71,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             VirtualHosts vhosts,
             Permissions permissions,
             BooleanSupplier isBlocked,
+            int messageBytesMax,
             SerialExecutor executor,
             NodeClock clock,
             Randomness randomness) {}
@@ -73,7 +80,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private final List<Planner> planners;
     private final LocalBroker broker;
     private final SerialExecutor executor;
-    private final RemoteConnections connections = new RemoteConnections();
+    private final RemoteConnections connections;
+    private final Rounds migrationRounds;
     private final Map<String, Bridge> running = new ConcurrentHashMap<>();
     /** Those of {@link #running} that are ending. */
     private final Set<String> stopping = new HashSet<>();
@@ -85,12 +93,20 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile FollowedDefinitions followed = (api, vhost) -> "this node cannot import definitions";
     private boolean isServing;
+    private volatile boolean areAnyPlanned;
+    private final LongAdder moved = new LongAdder();
+    private volatile List<BridgePlan.Kind> unplanned = List.of();
+    /** Ends the suspension of a migration's bridges; null while there is none. */
+    private @Nullable Cancellable suspension;
+
     private @Nullable SortedMap<String, TaskOwner> seenTasks;
 
     public Bridges(Dependencies node, List<Planner> planners) {
         this.node = node;
         this.planners = List.copyOf(planners);
         this.executor = node.executor();
+        this.connections = new RemoteConnections(node.messageBytesMax(), node.clock());
+        this.migrationRounds = new Rounds(executor, node.clock());
         this.broker = new LocalBroker(
                 node.vhosts(),
                 node.permissions(),
@@ -101,8 +117,64 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 PublisherKind.BRIDGE.serials());
     }
 
-    /** A bridge that this node runs. @param atMillis the time of the progress, since 1970 */
-    public record Running(String task, BridgePlan plan, BridgeProgress.Snapshot progress, long atMillis) {}
+    /**
+     * A bridge that this node runs.
+     *
+     * @param held messages that its source has delivered, and still has
+     * @param atMillis the time of the progress, since 1970
+     */
+    public record Running(String task, BridgePlan plan, BridgeProgress.Snapshot progress, int held, long atMillis) {}
+
+    public RemoteConnections connections() {
+        return connections;
+    }
+
+    /** Runs while this node serves clients and a migration is under way. */
+    public Rounds migrationRounds() {
+        return migrationRounds;
+    }
+
+    /** The kind of each definition of the cluster that cannot be made into a bridge. */
+    public List<BridgePlan.Kind> unplanned() {
+        return unplanned;
+    }
+
+    /** The messages that this node has moved, also with bridges that have ended. */
+    public long moved() {
+        return moved.sum();
+    }
+
+    /** Whether any node should run a bridge. */
+    public boolean areAnyPlanned() {
+        return areAnyPlanned;
+    }
+
+    /** The bridges that this node runs, for each kind. */
+    public List<BridgeSummary> summaries() {
+        List<Running> all = here();
+        return Stream.of(BridgePlan.Kind.values())
+                .map(kind -> all.stream()
+                        .filter(each -> each.plan().label().kind() == kind)
+                        .map(each -> new BridgeSummary(
+                                kind.word(),
+                                1,
+                                each.progress().isDown() ? 1 : 0,
+                                each.progress().isBlocked() ? 1 : 0))
+                        .reduce(new BridgeSummary(kind.word(), 0, 0, 0), BridgeSummary::plus))
+                .toList();
+    }
+
+    /** Closes the bridges of a migration on this node for this time, so that their sources requeue what they hold. */
+    public void suspendMigration(Duration time) {
+        executor.execute(() -> {
+            if (suspension != null) {
+                suspension.cancel();
+            }
+            suspension =
+                    time.isZero() ? null : executor.schedule(() -> suspendMigration(Duration.ZERO), time.toNanos());
+            arrange();
+        });
+    }
 
     /** Sets what brings the definitions of other clusters here. Called before the start. */
     public void followDefinitions(FollowedDefinitions by) {
@@ -113,6 +185,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     public void start() {
         node.store().addListener((MetadataListener) this);
         node.store().addMajorityListener(this);
+        migrationRounds.start(() -> isServing && node.store().image().internal().migration() != null);
         serve(true);
     }
 
@@ -174,7 +247,10 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         ClusterImage image = node.store().cluster();
         Plans plans = Plans.of(image, planners);
         failures.note(plans);
+        unplanned =
+                plans.failures().stream().map(each -> each.subject().feature()).toList();
         Map<String, BridgePlan> wanted = plans.byTask();
+        areAnyPlanned = !wanted.isEmpty() || !image.tasks().isEmpty();
         for (Map.Entry<String, Bridge> each : running.entrySet()) {
             BridgePlan plan = each.getValue().plan();
             BridgePlan next = wanted.get(each.getKey());
@@ -254,6 +330,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private boolean isMine(ClusterImage image, String task, BridgePlan plan) {
         NodeName owner = owner(image, task, plan.companion());
         return owner != null
+                && (suspension == null || plan.label().kind() != BridgePlan.Kind.MIGRATION)
                 && owner.equals(node.store().localNode())
                 && deputy(image, task, plan) == null
                 && (plan.companion() != null || isMine(image.tasks().get(task)));
@@ -386,7 +463,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 return;
             }
             try (RemoteConnections.Lease lease = connections.open(address, plan.connectionName())) {
-                new CopyBindings(new RemoteTopology(lease.channel()), copy, suffix -> Set.of()).delete();
+                new CopyBindings(new RemoteTopology(lease.connection()), copy, suffix -> Set.of()).delete();
             }
         }
 
@@ -412,6 +489,11 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         }
 
         @Override
+        public void moved(int count) {
+            moved.add(count);
+        }
+
+        @Override
         public String clusterName() {
             return Bridges.this.clusterName();
         }
@@ -424,6 +506,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                         each.getKey(),
                         each.getValue().plan(),
                         each.getValue().progress().now(),
+                        each.getValue().progress().held(),
                         node.clock().currentTimeMillis()))
                 .toList();
     }
@@ -450,6 +533,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     @Override
     public void close() {
         serve(false);
-        connections.close();
+        migrationRounds.close();
     }
 }

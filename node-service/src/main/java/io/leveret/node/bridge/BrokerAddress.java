@@ -3,25 +3,33 @@ package io.leveret.node.bridge;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
+import io.leveret.node.amqp.client.ClientSettings;
+import io.leveret.node.tls.ClientTls;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An AMQP URI of one end of a bridge. Without a host, such as {@code amqp:///orders}, it means a vhost of this cluster.
+ * An AMQP URI of one end of a bridge, by RabbitMQ's specification. Without a host, such as {@code amqp:///orders}, it
+ * means a vhost of this cluster.
  *
  * @param uri the whole text, with the password
  * @param vhost null when the URI names none: that is "/"
- * @param options the query, such as {@code verify=verify_peer}
  */
 public record BrokerAddress(
-        String uri, boolean isLocal, @Nullable String vhost, Map<String, String> options) {
-    private static final Pattern PARTS = Pattern.compile("(amqps?)://([^/?#]*)(/[^?#]*)?(?:\\?([^#]*))?");
+        String uri, boolean isLocal, @Nullable String vhost) {
+    private static final Pattern PARTS = Pattern.compile("(?i:amqps?)://([^/?#]*)(/[^?#]*)?(?:\\?[^#]*)?");
+    private static final String GUEST = "guest";
+    private static final int PORT = 5672;
+    private static final int TLS_PORT = 5671;
+    private static final int HEARTBEAT_SECONDS = 10;
+    private static final int CONNECT_MILLIS = 10_000;
+    private static final int SHORT_MAX = 65_535;
 
     /** Does not have the text of the URI, because that may have a password. */
     public static final class InvalidAddressException extends Exception {
@@ -36,69 +44,86 @@ public record BrokerAddress(
         if (!parts.matches()) {
             throw new InvalidAddressException("is not an AMQP URI such as amqp://user:password@host:5672/vhost");
         }
-        String authority = parts.group(2);
-        String path = parts.group(3);
+        String authority = parts.group(1);
+        String path = parts.group(2);
         boolean isLocal = authority.isEmpty() || authority.endsWith("@");
-        String vhost = path == null || (isLocal && path.length() == 1) ? null : decoded(path.substring(1));
-        if (vhost != null && !ShortString.fits(vhost)) {
-            throw new InvalidAddressException("has a vhost that is longer than " + ShortString.BYTES_MAX + " bytes");
+        BrokerAddress address =
+                new BrokerAddress(uri, isLocal, path == null || (isLocal && path.length() == 1) ? null : vhost(path));
+        if (!isLocal) {
+            address.settings();
         }
-        if (vhost != null && vhost.contains("/") && path.indexOf('/', 1) > 0) {
+        return address;
+    }
+
+    private static String vhost(String path) throws InvalidAddressException {
+        if (path.indexOf('/', 1) > 0) {
             throw new InvalidAddressException(
                     "has more than one part after the host; write %2f for a slash in a vhost");
         }
-        if (!isLocal) {
-            check(uri);
-        }
-        Map<String, String> options = options(parts.group(4));
-        check(options);
-        return new BrokerAddress(uri, isLocal, vhost, options);
-    }
-
-    /** With a wrong word for {@code verify} the certificate of the other broker would not be checked. */
-    private static void check(Map<String, String> options) throws InvalidAddressException {
-        String verify = options.getOrDefault("verify", "verify_none");
-        if (!verify.equals("verify_none") && !verify.equals("verify_peer")) {
-            throw new InvalidAddressException("has an unknown value for verify; use verify_peer or verify_none");
-        }
-        if (!options.getOrDefault("heartbeat", "0").matches("[0-9]{1,5}")) {
-            throw new InvalidAddressException("has a heartbeat that is not a number of seconds");
-        }
-    }
-
-    private static void check(String uri) throws InvalidAddressException {
+        String vhost;
         try {
-            HostUri.parse(uri);
-        } catch (URISyntaxException e) {
-            throw new InvalidAddressException("is not valid: " + e.getReason());
-        }
-    }
-
-    private static Map<String, String> options(@Nullable String query) throws InvalidAddressException {
-        Map<String, String> options = new LinkedHashMap<>();
-        if (query != null) {
-            for (String each : query.split("&")) {
-                int equals = each.indexOf('=');
-                if (equals > 0) {
-                    options.put(decoded(each.substring(0, equals)), decoded(each.substring(equals + 1)));
-                }
-            }
-        }
-        return Map.copyOf(options);
-    }
-
-    private static String decoded(String text) throws InvalidAddressException {
-        try {
-            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+            vhost = HostUri.decoded(path.substring(1));
         } catch (IllegalArgumentException e) {
             throw new InvalidAddressException("has a % without two hexadecimal digits; write %25 for the sign itself");
         }
+        if (!ShortString.fits(vhost)) {
+            throw new InvalidAddressException("has a vhost that is longer than " + ShortString.BYTES_MAX + " bytes");
+        }
+        return vhost;
+    }
+
+    /** How to connect to an address that is not local. As in RabbitMQ, unknown query parameters are ignored. */
+    ClientSettings settings() throws InvalidAddressException {
+        try {
+            HostUri parts = HostUri.parse(uri);
+            Map<String, String> options = parts.options();
+            boolean isSecure = parts.scheme().equals("amqps");
+            ClientTls tls = ClientTls.of(options, false);
+            return new ClientSettings(
+                    parts.host(),
+                    parts.port() > 0 ? parts.port() : isSecure ? TLS_PORT : PORT,
+                    vhostName(),
+                    Objects.requireNonNullElse(parts.user(), GUEST),
+                    Objects.requireNonNullElse(parts.password(), GUEST),
+                    mechanisms(options),
+                    Math.min(SHORT_MAX, number(options, "heartbeat", HEARTBEAT_SECONDS)),
+                    number(options, "channel_max", 0),
+                    number(options, "frame_max", 0),
+                    Math.max(1, number(options, "connection_timeout", CONNECT_MILLIS)),
+                    isSecure ? tls : null);
+        } catch (URISyntaxException e) {
+            throw new InvalidAddressException("is not valid: " + e.getReason());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidAddressException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static List<String> mechanisms(Map<String, String> options) throws InvalidAddressException {
+        List<String> mechanisms = List.of(options.getOrDefault("auth_mechanism", "plain amqplain")
+                .toUpperCase(Locale.ROOT)
+                .split(" ", -1));
+        if (!ClientSettings.MECHANISMS.containsAll(mechanisms)) {
+            throw new InvalidAddressException("has an unknown auth_mechanism; use plain, amqplain or external");
+        }
+        return mechanisms;
+    }
+
+    private static int number(Map<String, String> options, String name, int otherwise) throws InvalidAddressException {
+        String text = options.get(name);
+        if (text != null && !text.matches("[0-9]{1,9}")) {
+            throw new InvalidAddressException("has a " + name + " that is not a number");
+        }
+        return text == null ? otherwise : Integer.parseInt(text);
     }
 
     /** The address of a vhost of this cluster. */
     public static BrokerAddress local(VhostName vhost) {
-        String encoded = PercentEncoding.encode(vhost.value());
-        return new BrokerAddress("amqp:///" + encoded, true, vhost.value(), Map.of());
+        return new BrokerAddress("amqp:///" + PercentEncoding.encode(vhost.value()), true, vhost.value());
+    }
+
+    /** The same address, with this vhost if it names none. */
+    public BrokerAddress orVhost(VhostName other) {
+        return vhost == null ? new BrokerAddress(uri, isLocal, other.value()) : this;
     }
 
     /** The name of the vhost. */

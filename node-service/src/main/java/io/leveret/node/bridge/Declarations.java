@@ -1,6 +1,7 @@
 package io.leveret.node.bridge;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a bridge declares at one of its ends, each time it connects. Queues and exchanges that exist stay as they are. As in
@@ -20,8 +21,17 @@ public record Declarations(List<Step> steps) {
     public record OfBinding(String source, String destination, boolean isToQueue, UpstreamBinding binding)
             implements Step {}
 
+    /** A queue that somebody else declares. The bridge does not run without it. */
+    public record Expected(String queue) implements Step {}
+
     /** An exchange. */
     public record OfExchange(NewExchange exchange) implements Step {}
+
+    /** The steps of the other declarations, and then these. */
+    public Declarations after(Declarations first) {
+        return new Declarations(
+                Stream.concat(first.steps.stream(), steps.stream()).toList());
+    }
 
     /** @return the name of the last queue; empty if there is none */
     String declare(Topology topology) throws BridgeException {
@@ -29,6 +39,8 @@ public record Declarations(List<Step> steps) {
         for (Step each : steps) {
             if (each instanceof OfQueue step) {
                 last = declare(topology, step.queue());
+            } else if (each instanceof Expected step && !topology.hasQueue(step.queue())) {
+                throw new BridgeException("the predeclared queue '" + step.queue() + "' does not exist");
             } else if (each instanceof OfBinding step) {
                 bind(topology, step, last);
             } else if (each instanceof OfExchange step

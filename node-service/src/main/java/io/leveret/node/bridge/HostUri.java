@@ -2,32 +2,81 @@ package io.leveret.node.bridge;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A URI whose host name may have underscores, as the names of containers often do. {@link URI} finds no host, user or
- * port in such a text.
+ * The URI of another broker or its HTTP API, with decoded parts. A host name may have underscores, as the names of
+ * containers often do, although {@link URI} finds no host in such a text.
  *
- * @param rest the URI with letters in place of these underscores, for all its parts but the host
+ * @param port -1 when it has none
+ * @param password null when it has none, like the user
  */
-public record HostUri(String host, URI rest) {
-    private static final Pattern HOST = Pattern.compile("[a-z]++://(?:[^/?#@]*+@)?+([^/?#:]*+)");
+public record HostUri(
+        String scheme,
+        @Nullable String user,
+        @Nullable String password,
+        String host,
+        int port,
+        String rawPath,
+        String rawQuery) {
+    private static final Pattern HOST = Pattern.compile("[a-zA-Z]++://(?:[^/?#@]*+@)?+([^/?#:]*+)");
+    private static final int PORT_MAX = 65_535;
 
     /** @throws URISyntaxException when the text is no URI with a host; only its reason is free of the password */
     public static HostUri parse(String text) throws URISyntaxException {
         Matcher host = HOST.matcher(text);
         boolean hasUnderscore = host.lookingAt() && host.group(1).contains("_");
-        URI rest = new URI(
+        URI uri = new URI(
                 hasUnderscore
                         ? text.substring(0, host.start(1))
                                 + host.group(1).replace('_', 'x')
                                 + text.substring(host.end(1))
                         : text);
-        if (rest.getHost() == null) {
+        if (uri.getHost() == null || uri.getScheme() == null) {
             throw new URISyntaxException(text, "no valid host name");
+        } else if (uri.getPort() == 0 || uri.getPort() > PORT_MAX) {
+            throw new URISyntaxException(text, "the port is not from 1 to " + PORT_MAX);
         }
-        return new HostUri(hasUnderscore ? host.group(1) : rest.getHost(), rest);
+        String[] login = uri.getRawUserInfo() == null
+                ? new String[0]
+                : uri.getRawUserInfo().split(":", 2);
+        return new HostUri(
+                uri.getScheme().toLowerCase(Locale.ROOT),
+                login.length > 0 ? decoded(login[0]) : null,
+                login.length > 1 ? decoded(login[1]) : null,
+                hasUnderscore ? host.group(1) : uri.getHost(),
+                uri.getPort(),
+                Objects.requireNonNullElse(uri.getRawPath(), ""),
+                Objects.requireNonNullElse(uri.getRawQuery(), ""));
+    }
+
+    /** The query parameters. The first of a name counts, but all for auth_mechanism are joined with spaces. */
+    public Map<String, String> options() {
+        Map<String, String> options = new HashMap<>();
+        for (String each : rawQuery.split("&")) {
+            int equals = each.indexOf('=');
+            if (equals > 0) {
+                String name = decoded(each.substring(0, equals));
+                options.merge(
+                        name,
+                        decoded(each.substring(equals + 1)),
+                        (first, next) -> name.equals("auth_mechanism") ? first + " " + next : first);
+            }
+        }
+        return options;
+    }
+
+    /** @throws IllegalArgumentException for a % without two hexadecimal digits */
+    static String decoded(String text) {
+        return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
     /** Without the password: the text of a record is what logs show. */

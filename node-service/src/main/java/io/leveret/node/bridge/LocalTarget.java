@@ -14,12 +14,14 @@ import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +45,12 @@ final class LocalTarget implements Target, Publisher {
     private volatile @Nullable QueueHandle handle;
     private volatile boolean isBlocked;
     private volatile boolean isClosed;
-    /** Accessed on the event loop only, like {@link #queues}. */
-    private final Map<Long, Unanswered> unanswered = new HashMap<>();
+    /** The queues that have refused a message, by its tag. A retry goes only to these. */
+    private final Map<Long, Routed> refused = new ConcurrentHashMap<>();
+    /** By the numbers of the publishes. Accessed on the event loop only, like the fields below. */
+    private final Map<Long, Attempt> unanswered = new HashMap<>();
+
+    private long published;
 
     private final UsedQueues queues = new UsedQueues();
 
@@ -56,16 +62,23 @@ final class LocalTarget implements Target, Publisher {
         this.serial = broker.nextSerial();
     }
 
+    /** A message on its way to its queues. */
     private static final class Unanswered {
+        private final long tag;
+        private final Message message;
         private final int kib;
+        private final List<QueueHandle> refusing = new ArrayList<>();
         private int left;
-        private boolean isRefused;
 
-        Unanswered(int kib, int left) {
+        Unanswered(long tag, Routed routed, int kib) {
+            this.tag = tag;
+            this.message = routed.message();
             this.kib = kib;
-            this.left = left;
+            this.left = routed.queues().size();
         }
     }
+
+    private record Attempt(Unanswered publish, QueueHandle queue) {}
 
     @Override
     public void open(Listener hears) throws BridgeException {
@@ -96,35 +109,26 @@ final class LocalTarget implements Target, Publisher {
     }
 
     @Override
-    public void publish(long number, Message message, boolean isRepeated) {
+    public void publish(long tag, Message message, boolean isRepeated) {
         if (!isBlocked && broker.isBlocked().getAsBoolean()) {
             isBlocked = true;
             listener().blocked(true);
             broker.executor().schedule(this::checkAlarm, ALARM_CHECK_NANOS);
         }
-        Message routed;
-        Collection<QueueHandle> to;
-        QueueHandle only = handle;
+        Routed routed;
         try {
-            if (plan.to().isKeepingOrigin() && only != null) {
-                rights.publish(new ExchangeName(only.name().vhost(), ""));
-                routed = message;
-                to = List.of(only);
-            } else {
-                Routed result = route(message);
-                if (result.queues().isEmpty() && listener().hasNewDefinitions(number)) {
-                    result = route(message);
-                }
-                routed = result.message();
-                to = result.queues();
-            }
-        } catch (AccessRefusedException | BrokerException e) {
+            Routed again = refused.remove(tag);
+            routed = again != null ? again : destinations(tag, message);
+        } catch (AccessRefusedException e) {
             listener().ended(String.valueOf(e.getMessage()));
             return;
+        } catch (BrokerException e) {
+            listener().refused(List.of(tag), String.valueOf(e.getMessage()), true);
+            return;
         }
-        if (to.isEmpty()) {
-            listener().unroutable(message);
-            listener().confirmed(number, false);
+        if (routed.queues().isEmpty()) {
+            listener().unroutable();
+            listener().confirmed(List.of(tag));
             return;
         }
         int kib = Math.min(UNANSWERED_KIB_MAX, 1 + message.memoryBytes() / KIB);
@@ -134,7 +138,17 @@ final class LocalTarget implements Target, Publisher {
             Interruption.keep();
             return;
         }
-        broker.executor().execute(() -> publish(number, routed, to, isRepeated, kib));
+        broker.executor().execute(() -> publish(new Unanswered(tag, routed, kib), routed.queues(), isRepeated));
+    }
+
+    private Routed destinations(long tag, Message message) {
+        QueueHandle only = handle;
+        if (plan.to().isKeepingOrigin() && only != null) {
+            rights.publish(new ExchangeName(only.name().vhost(), ""));
+            return new Routed(message, List.of(only));
+        }
+        Routed routed = route(message);
+        return routed.queues().isEmpty() && listener().hasNewDefinitions(tag) ? route(message) : routed;
     }
 
     private Routed route(Message message) {
@@ -148,22 +162,25 @@ final class LocalTarget implements Target, Publisher {
                 : open.route(message);
     }
 
-    private void publish(long number, Message message, Collection<QueueHandle> to, boolean isRepeated, int kib) {
-        unanswered.put(number, new Unanswered(kib, to.size()));
+    private void publish(Unanswered publish, Collection<QueueHandle> to, boolean isRepeated) {
         for (QueueHandle each : to) {
+            long number = ++published;
+            unanswered.put(number, new Attempt(publish, each));
             queues.add(each);
             if (isRepeated) {
-                each.publishAgain(this, number, message);
+                each.publishAgain(this, number, publish.message);
             } else {
-                each.publish(this, number, message);
+                each.publish(this, number, publish.message);
             }
         }
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand() {
+    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
         QueueHandle queue = handle;
-        return queue == null ? CompletableFuture.failedFuture(new IllegalStateException("no queue")) : queue.demand();
+        return queue == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("no queue"))
+                : queue.demand(whenConsumersLeave);
     }
 
     /** Runs on the event loop until the alarm has ended. */
@@ -181,20 +198,27 @@ final class LocalTarget implements Target, Publisher {
 
     @Override
     public void answered(long number, boolean isConfirmed) {
-        Unanswered publish = unanswered.get(number);
-        if (publish == null) {
+        Attempt attempt = unanswered.remove(number);
+        if (attempt == null) {
             return;
         }
-        publish.isRefused |= !isConfirmed;
+        Unanswered publish = attempt.publish();
+        if (!isConfirmed) {
+            publish.refusing.add(attempt.queue());
+        }
         if (--publish.left > 0) {
             return;
         }
-        unanswered.remove(number);
         room.release(publish.kib);
-        if (publish.isRefused) {
-            listener().ended("a queue has refused a message: it is full, or has no leader");
+        if (!publish.refusing.isEmpty()) {
+            refused.put(publish.tag, new Routed(publish.message, publish.refusing));
+            String queue = publish.refusing.get(0).name().value();
+            listener().refused(List.of(publish.tag), "queue '" + queue + "' is full, or has no leader", true);
+        } else if (plan.to().queue() != null && attempt.queue().isDeleted()) {
+            // A deleted queue confirms what it drops.
+            listener().ended("there is no queue '" + plan.to().queue() + "' any more");
         } else {
-            listener().confirmed(number, false);
+            listener().confirmed(List.of(publish.tag));
         }
     }
 

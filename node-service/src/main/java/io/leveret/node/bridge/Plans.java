@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,13 @@ public final class Plans {
     public record Subject(String task, String kind, String vhost, String name, String upstream) {
         public Subject(String task, String kind, VhostName vhost, String name) {
             this(task, kind, vhost.value(), name, "");
+        }
+
+        BridgePlan.Kind feature() {
+            return Stream.of(BridgePlan.Kind.values())
+                    .filter(each -> kind.startsWith(each.word()))
+                    .findFirst()
+                    .orElse(BridgePlan.Kind.SHOVEL);
         }
 
         String shown() {

@@ -1,11 +1,12 @@
 package io.leveret.node.bridge;
 
-import com.rabbitmq.client.AMQP;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.DefaultConsumer;
-import com.rabbitmq.client.Envelope;
-import com.rabbitmq.client.ShutdownSignalException;
-import java.io.IOException;
+import io.leveret.node.amqp.client.ClientChannel;
+import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.wire.BasicMethod;
+import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.broker.message.Message;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,11 @@ final class RemoteSource implements Source {
     private final Function<String, Set<UpstreamBinding>> bindings;
     private final PrefetchBySize prefetch;
     private final UnackedTags unacked = new UnackedTags();
-    /** The last delivery. Written by the client library. */
+    /** The last delivery. Written by the thread that reads the connection. */
     private volatile long lastTag;
 
     private RemoteConnections.@Nullable Lease lease;
+    private @Nullable ClientChannel channel;
     private @Nullable Listener listener;
     private SourceQueue queue = new SourceQueue("", null);
     private @Nullable String consumerTag;
@@ -44,18 +46,17 @@ final class RemoteSource implements Source {
         listener = hears;
         RemoteConnections.Lease opened = connections.open(address, plan.connectionName());
         lease = opened;
-        Channel channel = opened.channel();
-        channel.addShutdownListener(cause -> hears.ended(RemoteConnections.reason(cause)));
         try {
-            queue = SourceQueue.declare(new RemoteTopology(channel), plan, bindings);
-            long messages = channel.queueDeclarePassive(queue.name()).getMessageCount();
+            queue = SourceQueue.declare(new RemoteTopology(opened.connection()), plan, bindings);
+            channel = opened.connection().openChannel(new Deliveries(hears));
+            long messages = waiting();
             if (!isPaused) {
                 consume();
             }
-            return new Opened(messages, RemoteConnections.clusterName(channel));
-        } catch (IOException | ShutdownSignalException e) {
+            return new Opened(messages, opened.connection().clusterName());
+        } catch (ClientException e) {
             close();
-            throw new BridgeException(RemoteConnections.reason(e));
+            throw new BridgeException(e.reason());
         } catch (BridgeException e) {
             close();
             throw e;
@@ -65,66 +66,83 @@ final class RemoteSource implements Source {
     @Override
     public long waiting() throws BridgeException {
         try {
-            return channel().queueDeclarePassive(queue.name()).getMessageCount();
-        } catch (IOException | ShutdownSignalException e) {
-            throw new BridgeException(RemoteConnections.reason(e));
+            Method answer = channel().call(RemoteTopology.inspect(queue.name()));
+            return Integer.toUnsignedLong(((QueueMethod.DeclareOk) answer).messageCount());
+        } catch (ClientException e) {
+            throw new BridgeException(e.reason());
         }
     }
 
-    private Channel channel() {
-        if (lease == null) {
-            throw new IllegalStateException("not open");
-        }
-        return lease.channel();
+    private ClientChannel channel() {
+        return Objects.requireNonNull(channel, "not open");
     }
 
-    private void consume() throws IOException {
-        Channel open = channel();
+    private void consume() throws ClientException {
         unacked.startAfter(lastTag);
-        open.basicQos(prefetch.current());
+        channel().call(new BasicMethod.Qos(0, prefetch.current(), false));
         String wanted = plan.consumerTag();
         // For a moment there may be two consumers, and each needs a name of its own.
         String tag = wanted.equals(consumerTag) ? wanted + " (2)" : wanted;
-        consumerTag = open.basicConsume(
-                queue.name(), false, tag, false, false, plan.from().consumerArguments(), new Consumer(open));
+        Method answer = channel()
+                .call(new BasicMethod.Consume(
+                        queue.name(),
+                        tag,
+                        false,
+                        false,
+                        false,
+                        false,
+                        RemoteTopology.table(plan.from().consumerArguments())));
+        consumerTag = ((BasicMethod.ConsumeOk) answer).consumerTag();
     }
 
-    private final class Consumer extends DefaultConsumer {
-        Consumer(Channel channel) {
-            super(channel);
+    private void cancel(String tag) throws ClientException {
+        channel().call(new BasicMethod.Cancel(tag, false));
+    }
+
+    private final class Deliveries implements ClientChannel.Listener {
+        private final Source.Listener hears;
+
+        Deliveries(Source.Listener hears) {
+            this.hears = hears;
         }
 
         @Override
-        public void handleDelivery(String tag, Envelope envelope, AMQP.BasicProperties properties, byte[] body) {
-            prefetch.seen(body.length);
-            lastTag = envelope.getDeliveryTag();
-            if (listener != null) {
-                listener.taken(new SourceMessage(
-                        envelope.getDeliveryTag(),
-                        RemoteConnections.message(envelope.getExchange(), envelope.getRoutingKey(), properties, body),
-                        envelope.isRedeliver()));
+        public void delivered(long tag, Message message, boolean isRedelivered) {
+            prefetch.seen(message.body().length);
+            lastTag = tag;
+            hears.taken(new SourceMessage(tag, message, isRedelivered));
+        }
+
+        @Override
+        public void skipped(long tag, String reason) {
+            lastTag = tag;
+            hears.stuck(tag, reason);
+        }
+
+        @Override
+        public void told(Method method) {
+            if (method instanceof BasicMethod.Cancel) {
+                hears.ended("the queue was deleted, or its node has stopped");
             }
         }
 
         @Override
-        public void handleCancel(String tag) {
-            if (listener != null) {
-                listener.ended("the queue was deleted, or its node has stopped");
-            }
+        public void ended(ClientException reason) {
+            hears.ended(reason.reason());
         }
     }
 
     @FunctionalInterface
     private interface Step {
-        void run() throws IOException, BridgeException;
+        void run() throws ClientException, BridgeException;
     }
 
     /** A failure ends this source. */
     private void attempt(Step step) {
         try {
             step.run();
-        } catch (IOException | ShutdownSignalException e) {
-            fail(RemoteConnections.reason(e));
+        } catch (ClientException e) {
+            fail(e.reason());
         } catch (BridgeException e) {
             fail(String.valueOf(e.getMessage()));
         }
@@ -140,7 +158,7 @@ final class RemoteSource implements Source {
     public void pause(boolean isPaused) {
         attempt(() -> {
             if (isPaused && consumerTag != null) {
-                channel().basicCancel(consumerTag);
+                cancel(consumerTag);
                 consumerTag = null;
             } else if (!isPaused && consumerTag == null) {
                 consume();
@@ -157,7 +175,7 @@ final class RemoteSource implements Source {
                 follow(last, fitting);
             }
             unacked.acknowledge(tag, isMultiple);
-            channel().basicAck(tag, isMultiple);
+            channel().acknowledge(tag, isMultiple);
         });
     }
 
@@ -166,15 +184,15 @@ final class RemoteSource implements Source {
      * comes before the last one goes. To keep the order of the messages, nothing may be on its way to the last one then. This
      * is so when its prefetch is exhausted. Large messages cannot wait for that.
      */
-    private void follow(String last, int fitting) throws IOException {
+    private void follow(String last, int fitting) throws ClientException {
         if (isKeptWithoutConsumer()) {
-            channel().basicCancel(last);
+            cancel(last);
             prefetch.use(fitting);
             consume();
         } else if (fitting < prefetch.current() || unacked.count(lastTag) >= prefetch.current()) {
             prefetch.use(fitting);
             consume();
-            channel().basicCancel(last);
+            cancel(last);
         }
     }
 
@@ -196,6 +214,10 @@ final class RemoteSource implements Source {
 
     @Override
     public void close() {
+        if (channel != null) {
+            channel.close();
+            channel = null;
+        }
         if (lease != null) {
             lease.close();
             lease = null;

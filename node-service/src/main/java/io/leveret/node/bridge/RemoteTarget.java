@@ -1,12 +1,19 @@
 package io.leveret.node.bridge;
 
-import com.rabbitmq.client.AMQP;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Command;
-import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.node.amqp.client.ClientChannel;
+import io.leveret.node.amqp.client.ClientConnection;
+import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.wire.BasicMethod;
+import io.leveret.node.amqp.wire.ConfirmMethod;
+import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
-import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +25,8 @@ final class RemoteTarget implements Target {
     private final RemoteConnections connections;
     private final BridgePlan plan;
     private final BrokerAddress address;
-    private volatile RemoteConnections.@Nullable Lease lease;
-    private @Nullable Listener listener;
+    private RemoteConnections.@Nullable Lease lease;
+    private volatile @Nullable Publishes publishes;
 
     RemoteTarget(RemoteConnections connections, BridgePlan plan, BrokerAddress address) {
         this.connections = connections;
@@ -29,96 +36,153 @@ final class RemoteTarget implements Target {
 
     @Override
     public void open(Listener hears) throws BridgeException {
-        listener = hears;
         // RabbitMQ reads nothing from a blocked connection, not even acks. So publishers have their own.
         RemoteConnections.Lease opened = connections.open(address, plan.connectionName() + " (publisher)");
         lease = opened;
-        Channel channel = opened.channel();
-        channel.addShutdownListener(cause -> hears.ended(RemoteConnections.reason(cause)));
-        channel.getConnection().addBlockedListener(reason -> hears.blocked(true), () -> hears.blocked(false));
         try {
-            Topology topology = new RemoteTopology(channel);
-            plan.atTarget().declare(topology);
-            String queue = plan.to().queue();
-            String exchange = plan.to().exchange();
-            if (queue != null) {
-                topology.declareIfMissing(
-                        new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
-            } else if (exchange != null && !exchange.isEmpty() && !topology.hasExchange(exchange)) {
-                throw new BridgeException("there is no exchange '" + exchange + "'");
-            }
-            listen(channel, hears);
-        } catch (IOException | ShutdownSignalException e) {
+            declare(new RemoteTopology(opened.connection()));
+            publishes = new Publishes(opened.connection(), hears);
+        } catch (ClientException e) {
             close();
-            throw new BridgeException(RemoteConnections.reason(e));
+            throw new BridgeException(e.reason());
         } catch (BridgeException e) {
             close();
             throw e;
         }
     }
 
-    private void listen(Channel opened, Listener hears) throws IOException {
-        opened.addReturnListener(returned -> hears.unroutable(RemoteConnections.message(
-                returned.getExchange(), returned.getRoutingKey(), returned.getProperties(), returned.getBody())));
-        if (plan.ackMode() == AckMode.ON_CONFIRM) {
-            opened.addConfirmListener(
-                    hears::confirmed, (number, isMultiple) -> hears.ended("the other broker has refused a message"));
-            opened.confirmSelect();
+    private void declare(Topology topology) throws BridgeException {
+        plan.atTarget().declare(topology);
+        String queue = plan.to().queue();
+        String exchange = plan.to().exchange();
+        if (queue != null) {
+            topology.declareIfMissing(
+                    new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
+        } else if (exchange != null && !exchange.isEmpty() && !topology.hasExchange(exchange)) {
+            throw new BridgeException("there is no exchange '" + exchange + "'");
         }
     }
 
-    private Channel channel() {
-        RemoteConnections.Lease open = lease;
-        if (open == null) {
-            throw new IllegalStateException("not open");
+    /** A channel and its unconfirmed publishes. */
+    private final class Publishes implements ClientChannel.Listener {
+        private final Target.Listener hears;
+        private final ClientChannel channel;
+        private final boolean isConfirming = plan.ackMode() == AckMode.ON_CONFIRM;
+        /** The tags at the source, by the numbers of the publishes. Guarded by this. */
+        private final NavigableMap<Long, Long> unconfirmed = new TreeMap<>();
+
+        private long published;
+        private @Nullable String closedFor;
+
+        Publishes(ClientConnection connection, Target.Listener hears) throws ClientException {
+            this.hears = hears;
+            this.channel = connection.openChannel(this);
+            if (isConfirming) {
+                channel.call(new ConfirmMethod.Select(false));
+            }
         }
-        return open.channel();
+
+        void publish(long tag, Message message) {
+            if (message.header().length > channel.propertyBytesMax()) {
+                // The other broker would close the connection, with all its channels.
+                hears.refused(List.of(tag), "the properties of a message exceed the other broker's frame_max", false);
+            } else if (!isConfirming || note(tag)) {
+                channel.publish(message);
+            }
+        }
+
+        /** @return false if the channel has ended, and the publish is refused */
+        private synchronized boolean note(long tag) {
+            if (closedFor == null) {
+                unconfirmed.put(++published, tag);
+            } else {
+                hears.refused(List.of(tag), closedFor, false);
+            }
+            return closedFor == null;
+        }
+
+        private synchronized List<Long> answered(long number, boolean isMultiple) {
+            Map<Long, Long> part = unconfirmed.subMap(isMultiple ? 0 : number, true, number, true);
+            List<Long> tags = List.copyOf(part.values());
+            part.clear();
+            return tags;
+        }
+
+        @Override
+        public void told(Method method) {
+            if (method instanceof BasicMethod.Ack ack) {
+                hears.confirmed(answered(ack.deliveryTag(), ack.isMultiple()));
+            } else if (method instanceof BasicMethod.Nack nack) {
+                hears.refused(
+                        answered(nack.deliveryTag(), nack.isMultiple()),
+                        "the other broker has refused a message: a queue is full, or has no leader",
+                        plan.to().queue() != null);
+            } else if (method instanceof BasicMethod.Return) {
+                hears.unroutable();
+            }
+        }
+
+        @Override
+        public void blocked(boolean isBlocked) {
+            hears.blocked(isBlocked);
+        }
+
+        /** A broker refuses a message that is too large, or not permitted, by closing the channel. */
+        @Override
+        public synchronized void ended(ClientException reason) {
+            closedFor = reason.reason();
+            if (reason.isOfChannel() && !unconfirmed.isEmpty()) {
+                hears.refused(answered(published, true), reason.reason(), false);
+            } else {
+                hears.ended(reason.reason());
+            }
+        }
+
+        synchronized boolean hasEnded() {
+            return closedFor != null;
+        }
     }
 
     @Override
-    public void publish(long number, Message message, boolean isRepeated) {
-        AMQP.BasicProperties properties = RemoteConnections.properties(message);
-        try {
-            channel().basicPublish(message.exchange(), message.routingKey(), true, properties, message.body());
-        } catch (IOException | ShutdownSignalException e) {
-            if (listener != null) {
-                listener.ended(RemoteConnections.reason(e));
+    public void publish(long tag, Message message, boolean isRepeated) {
+        Publishes current = Objects.requireNonNull(publishes, "not open");
+        // Only a retry reopens the channel, so that later messages do not pass the refused ones.
+        if (isRepeated && current.hasEnded()) {
+            try {
+                current = new Publishes(current.channel.connection(), current.hears);
+                publishes = current;
+            } catch (ClientException e) {
+                current.hears.ended(e.reason());
+                return;
             }
         }
+        current.publish(tag, message);
     }
 
     /** The other broker does not say whether its consumers have room, so the number of consumers stands for it. */
     @Override
-    public CompletionStage<QueueDemand> demand() {
-        RemoteConnections.Lease open = lease;
+    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
+        Publishes current = publishes;
         String queue = plan.to().queue();
-        if (open == null || queue == null) {
+        if (current == null || queue == null) {
             return CompletableFuture.completedFuture(ALWAYS);
         }
-        try {
-            return open.channel()
-                    .asyncCompletableRpc(new AMQP.Queue.Declare.Builder()
-                            .queue(queue)
-                            .passive()
-                            .build())
-                    .thenApply(RemoteTarget::demand);
-        } catch (IOException | ShutdownSignalException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static QueueDemand demand(Command answer) {
-        AMQP.Queue.DeclareOk declared = (AMQP.Queue.DeclareOk) answer.getMethod();
-        return new QueueDemand(
-                declared.getMessageCount(), declared.getConsumerCount(), declared.getConsumerCount() > 0);
+        return current.channel.ask(RemoteTopology.inspect(queue)).thenApply(answer -> {
+            QueueMethod.DeclareOk declared = (QueueMethod.DeclareOk) answer;
+            return new QueueDemand(declared.messageCount(), declared.consumerCount(), declared.consumerCount() > 0);
+        });
     }
 
     @Override
     public void close() {
-        RemoteConnections.Lease last = lease;
-        lease = null;
+        Publishes last = publishes;
+        publishes = null;
         if (last != null) {
-            last.close();
+            last.channel.close();
+        }
+        if (lease != null) {
+            lease.close();
+            lease = null;
         }
     }
 }

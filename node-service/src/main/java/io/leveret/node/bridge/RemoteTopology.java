@@ -1,121 +1,138 @@
 package io.leveret.node.bridge;
 
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ShutdownSignalException;
-import java.io.IOException;
+import io.leveret.node.amqp.client.ClientChannel;
+import io.leveret.node.amqp.client.ClientConnection;
+import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.wire.ExchangeMethod;
+import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.amqp.wire.ReplyCode;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declarations at another broker. They have a channel of their own for each call, because the other broker closes it when
  * it refuses. One thread.
  */
 final class RemoteTopology implements Topology {
-    private final Connection connection;
-    private final Channel consuming;
+    /** RabbitMQ says "not found" of a queue that it cannot reach, too. */
+    private static final Pattern UNREACHABLE =
+            Pattern.compile("(is down or inaccessible|failed to restart|stopped by supervisor|due to timeout)$");
 
-    /** @param consuming the channel whose connection owns exclusive queues */
-    RemoteTopology(Channel consuming) {
-        this.connection = consuming.getConnection();
-        this.consuming = consuming;
+    private final ClientConnection connection;
+
+    RemoteTopology(ClientConnection connection) {
+        this.connection = connection;
     }
 
-    @FunctionalInterface
-    private interface Call {
-        void on(Channel channel) throws IOException;
+    static Method inspect(String queue) {
+        return new QueueMethod.Declare(queue, true, false, false, false, false, table(Map.of()));
     }
 
-    private void call(Call call) throws BridgeException {
-        try {
-            Channel channel = connection.createChannel();
-            if (channel == null) {
-                throw new BridgeException("the other broker allows no more channels");
-            }
-            try {
-                call.on(channel);
-            } finally {
-                RemoteConnections.quietly(channel);
-            }
-        } catch (IOException | ShutdownSignalException e) {
-            throw new BridgeException(RemoteConnections.reason(e));
+    /** Whether the refusal says that an object does not exist. */
+    static boolean isAbsence(ClientException refusal) {
+        return refusal.is(ReplyCode.NOT_FOUND)
+                && !UNREACHABLE.matcher(refusal.reason()).find();
+    }
+
+    static Map<String, @Nullable Object> table(Map<String, Object> arguments) {
+        return new LinkedHashMap<String, @Nullable Object>(arguments);
+    }
+
+    private Method ask(Method request) throws ClientException {
+        try (ClientChannel channel = connection.openChannel(ClientChannel.Listener.NONE)) {
+            return channel.call(request);
         }
     }
 
-    private boolean has(Call passiveDeclaration) throws BridgeException {
-        boolean[] isFound = {true};
-        call(channel -> {
-            try {
-                passiveDeclaration.on(channel);
-            } catch (IOException e) {
-                if (!RemoteConnections.isNotFound(e)) {
-                    throw e;
-                }
-                isFound[0] = false;
+    private Method call(Method request) throws BridgeException {
+        try {
+            return ask(request);
+        } catch (ClientException e) {
+            throw new BridgeException(e.reason());
+        }
+    }
+
+    private boolean has(Method passiveDeclaration) throws BridgeException {
+        try {
+            ask(passiveDeclaration);
+            return true;
+        } catch (ClientException e) {
+            if (isAbsence(e)) {
+                return false;
             }
-        });
-        return isFound[0];
+            throw new BridgeException(e.reason());
+        }
     }
 
     @Override
     public boolean hasQueue(String queue) throws BridgeException {
-        return has(channel -> channel.queueDeclarePassive(queue));
+        return has(inspect(queue));
     }
 
     @Override
     public void declareIfMissing(SourcePlace.Queue queue) throws BridgeException {
         if (!hasQueue(queue.name())) {
-            call(channel -> channel.queueDeclare(
-                    queue.name(), queue.isDurable(), false, queue.isAutoDelete(), queue.arguments()));
+            call(new QueueMethod.Declare(
+                    queue.name(),
+                    false,
+                    queue.isDurable(),
+                    false,
+                    queue.isAutoDelete(),
+                    false,
+                    table(queue.arguments())));
         }
     }
 
+    /** The queue ends with the connection. */
     @Override
     public String declareOwnQueue(Map<String, Object> arguments) throws BridgeException {
-        try {
-            return consuming.queueDeclare("", false, true, false, arguments).getQueue();
-        } catch (IOException | ShutdownSignalException e) {
-            throw new BridgeException(RemoteConnections.reason(e));
-        }
+        Method answer = call(new QueueMethod.Declare("", false, false, true, false, false, table(arguments)));
+        return ((QueueMethod.DeclareOk) answer).queue();
     }
 
     @Override
     public boolean hasExchange(String exchange) throws BridgeException {
-        return has(channel -> channel.exchangeDeclarePassive(exchange));
+        return has(new ExchangeMethod.Declare(exchange, "", true, false, false, false, false, table(Map.of())));
     }
 
     @Override
     public void declareExchange(NewExchange wanted) throws BridgeException {
-        call(channel -> channel.exchangeDeclare(
+        call(new ExchangeMethod.Declare(
                 wanted.name(),
                 wanted.type(),
+                false,
                 wanted.isDurable(),
                 wanted.isAutoDelete(),
                 wanted.isInternal(),
-                wanted.arguments()));
+                false,
+                table(wanted.arguments())));
     }
 
     @Override
     public void bindQueue(String queue, String exchange, UpstreamBinding binding) throws BridgeException {
-        call(channel -> channel.queueBind(queue, exchange, binding.key(), binding.arguments()));
+        call(new QueueMethod.Bind(queue, exchange, binding.key(), false, table(binding.arguments())));
     }
 
     @Override
     public void bindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        call(channel -> channel.exchangeBind(destination, source, binding.key(), binding.arguments()));
+        call(new ExchangeMethod.Bind(destination, source, binding.key(), false, table(binding.arguments())));
     }
 
     @Override
     public void unbindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        call(channel -> channel.exchangeUnbind(destination, source, binding.key(), binding.arguments()));
+        call(new ExchangeMethod.Unbind(destination, source, binding.key(), false, table(binding.arguments())));
     }
 
     @Override
     public void deleteExchange(String exchange) throws BridgeException {
-        call(channel -> channel.exchangeDelete(exchange));
+        call(new ExchangeMethod.Delete(exchange, false, false));
     }
 
     @Override
     public void deleteQueue(String queue) throws BridgeException {
-        call(channel -> channel.queueDelete(queue));
+        call(new QueueMethod.Delete(queue, false, false, false));
     }
 }

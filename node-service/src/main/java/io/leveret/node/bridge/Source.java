@@ -6,6 +6,9 @@ interface Source {
     interface Listener {
         void taken(SourceMessage message);
 
+        /** A delivery that this node cannot take. It stays at the source, and so do all after it. */
+        void stuck(long tag, String reason);
+
         /** No further message will come. */
         void ended(String reason);
     }

@@ -2,24 +2,33 @@ package io.leveret.node.bridge;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
+import io.leveret.node.broker.queue.QueueHandle;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Where a running bridge publishes. All methods are called on the bridge's thread, and may block. */
 interface Target {
     /** Hears of publishes, on any thread. */
     interface Listener {
-        /** @param isMultiple all earlier publishes are confirmed, too */
-        void confirmed(long number, boolean isMultiple);
+        /** @param tags as given to {@link Target#publish} */
+        void confirmed(List<Long> tags);
 
-        /** No queue gets this message. The confirm follows. */
-        void unroutable(Message message);
+        /**
+         * The target has not promised to keep these messages, although it may have some.
+         *
+         * @param isRetryCheap whether another attempt costs little, and gives no other queue a duplicate
+         */
+        void refused(List<Long> tags, String reason, boolean isRetryCheap);
+
+        /** No queue gets a message. Its confirm follows. */
+        void unroutable();
 
         /**
          * No queue of this cluster gets this message. Called on the bridge's thread.
          *
          * @return whether new definitions have come since, which may have its queue
          */
-        boolean hasNewDefinitions(long number);
+        boolean hasNewDefinitions(long tag);
 
         /** The broker accepts no publishes now (true), or accepts them again. */
         void blocked(boolean isBlocked);
@@ -32,13 +41,17 @@ interface Target {
     void open(Listener listener) throws BridgeException;
 
     /**
-     * @param number rises with each publish
+     * @param tag of the message at its source; a retry has the same
      * @param isRepeated the target may have the message already
      */
-    void publish(long number, Message message, boolean isRepeated);
+    void publish(long tag, Message message, boolean isRepeated);
 
-    /** Whether the consumers of the target queue wait for messages. Does not block, and may be called on any thread. */
-    CompletionStage<QueueDemand> demand();
+    /**
+     * Whether the consumers of the target queue wait for messages. Does not block, and may be called on any thread.
+     *
+     * @param whenConsumersLeave see {@link QueueHandle#demand}
+     */
+    CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave);
 
     void close();
 }

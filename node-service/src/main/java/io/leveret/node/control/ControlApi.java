@@ -10,6 +10,7 @@ import io.leveret.node.control.http.RequestMemory;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.migration.MigrationResource;
 import io.leveret.node.control.resource.BackupResource;
+import io.leveret.node.control.resource.BridgeResource;
 import io.leveret.node.control.resource.ConnectionResource;
 import io.leveret.node.control.resource.DiagnosticsResource;
 import io.leveret.node.control.resource.ExchangeResource;
@@ -95,6 +96,7 @@ public final class ControlApi {
         new ParameterResource(resources).addTo(routes);
         new ShovelResource(resources).addTo(routes);
         new FederationResource(resources).addTo(routes);
+        new BridgeResource(resources).addTo(routes);
         new DefinitionsResource(resources).addTo(routes);
         new MigrationResource(resources, clock).addTo(routes);
         return routes;

@@ -2,6 +2,7 @@ package io.leveret.node.prometheus;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.amqp.server.ConnectionRegistry;
+import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -30,6 +31,7 @@ public final class BrokerMetrics {
     private final ConnectionRegistry clients;
     private final NodeMetrics node;
     private final MirrorMetrics mirrors;
+    private final BridgeMetrics bridges;
 
     /** Begins to count. Call it when the metadata is up to date, because a log that is replayed would count again. */
     public BrokerMetrics(
@@ -38,7 +40,9 @@ public final class BrokerMetrics {
             LocalReplicas replicas,
             ConnectionRegistry clients,
             Journal journal,
-            LoginAttempts logins) {
+            LoginAttempts logins,
+            Bridges bridges) {
+        this.bridges = new BridgeMetrics(bridges);
         this.figures = figures;
         this.store = store;
         this.replicas = replicas;
@@ -91,6 +95,7 @@ public final class BrokerMetrics {
         new ClientMetrics(clients.totals()).write(scrape, out);
         new QueueMetrics(clients.totals(), replicas.totals()).write(scrape, out);
         mirrors.write(scrape, out);
+        bridges.write(selection, out);
         if (selection.isDetailed()) {
             DefinitionMetrics.write(scrape.image().definitions(), selection, out);
         }

@@ -2,15 +2,27 @@ package io.leveret.node.tls;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -18,54 +30,149 @@ import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
-/** Makes TLS contexts for connections that this node opens to other brokers. Reads files, so not for event loops. */
-public final class ClientTls {
-    private ClientTls() {}
+/**
+ * TLS for a connection that this node opens, from the query parameters of a URI as RabbitMQ names them. The files are
+ * read for each connection, so not for event loops.
+ *
+ * @param authorities a PEM file with the authorities to trust; null for those of the Java platform
+ * @param certificate a PEM file with the certificate of this client; null when it has none
+ * @param serverName the name to send and to expect; null for the host, and {@value #NO_NAME} for none
+ * @param depth the most intermediate certificates
+ */
+public record ClientTls(
+        boolean isVerifying,
+        @Nullable String authorities,
+        @Nullable String certificate,
+        @Nullable String key,
+        @Nullable String keyPassword,
+        @Nullable String serverName,
+        int depth) {
+    private static final String NO_NAME = "disable";
+    private static final String VERIFY_PEER = "verify_peer";
+    private static final String VERIFY_NONE = "verify_none";
+    private static final String DEPTH = "10";
 
     /**
-     * A context for one connection.
-     *
-     * @param authorities a PEM file with the authorities to trust; null: those of the Java platform
-     * @param certificate a PEM file with the certificate of this client; null when it has none
-     * @param key a PEM file with its private key
-     * @param trust decides instead of the authorities; null to verify
-     * @throws IOException when a file cannot be read
+     * @param isVerifyingByDefault applies without {@code verify} and {@code cacertfile}
+     * @throws IllegalArgumentException if a value is wrong; its message begins with a verb
      */
-    public static SSLContext context(
-            @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, @Nullable TrustManager trust)
-            throws GeneralSecurityException, IOException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                certificate == null || key == null ? null : keys(certificate, key),
-                trust == null ? trusted(authorities) : new TrustManager[] {trust},
-                null);
-        return context;
+    public static ClientTls of(Map<String, String> options, boolean isVerifyingByDefault) {
+        String authorities = options.get("cacertfile");
+        String verify =
+                options.getOrDefault("verify", isVerifyingByDefault || authorities != null ? VERIFY_PEER : VERIFY_NONE);
+        if (!verify.equals(VERIFY_PEER) && !verify.equals(VERIFY_NONE)) {
+            throw new IllegalArgumentException("has an unknown value for verify; use verify_peer or verify_none");
+        }
+        String depth = options.getOrDefault("depth", DEPTH);
+        if (!depth.matches("[0-9]{1,3}")) {
+            throw new IllegalArgumentException("has a depth that is not a number of certificates");
+        }
+        String certificate = options.get("certfile");
+        return new ClientTls(
+                verify.equals(VERIFY_PEER),
+                authorities,
+                certificate,
+                options.containsKey("keyfile") ? options.get("keyfile") : certificate,
+                options.get("password"),
+                options.get("server_name_indication"),
+                Integer.parseInt(depth));
     }
 
-    private static KeyManager[] keys(Path certificate, Path key) throws GeneralSecurityException {
-        PemSslStore store = PemSslStore.load(
-                PemSslStoreDetails.forCertificate(certificate.toUri().toString())
-                        .withPrivateKey(key.toUri().toString()));
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(new PemSslStoreBundle(store, null).getKeyStore(), new char[0]);
-        return factory.getKeyManagers();
+    /** Performs the handshake on a connected socket. */
+    public SSLSocket connect(Socket plain, String host, int port) throws IOException {
+        boolean isNamed = !NO_NAME.equals(serverName);
+        String name = isNamed && serverName != null ? serverName : host;
+        SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, name, port, true);
+        SSLParameters parameters = socket.getSSLParameters();
+        if (!isNamed) {
+            parameters.setServerNames(List.of());
+        } else if (serverName != null) {
+            parameters.setServerNames(List.of(serverName(serverName)));
+        }
+        parameters.setEndpointIdentificationAlgorithm(isVerifying && isNamed ? "HTTPS" : null);
+        socket.setSSLParameters(parameters);
+        socket.startHandshake();
+        if (isVerifying && intermediates(socket.getSession().getPeerCertificates()) > depth) {
+            throw new SSLException("the certificate chain is longer than depth=" + depth + " allows");
+        }
+        return socket;
     }
 
-    private static TrustManager[] trusted(@Nullable Path authorities) throws GeneralSecurityException, IOException {
+    private static SNIHostName serverName(String name) throws SSLException {
+        try {
+            return new SNIHostName(name);
+        } catch (IllegalArgumentException e) {
+            throw new SSLException("server_name_indication is not a host name", e);
+        }
+    }
+
+    private static long intermediates(Certificate[] chain) {
+        return Arrays.stream(chain)
+                .skip(1)
+                .map(X509Certificate.class::cast)
+                .filter(each -> !each.getSubjectX500Principal().equals(each.getIssuerX500Principal()))
+                .count();
+    }
+
+    /** Makes a request use these settings. */
+    public void applyTo(HttpsURLConnection request) {
+        request.setSSLSocketFactory(new LayeredSockets(this));
+        // The handshake has checked the name, if it is to be checked.
+        request.setHostnameVerifier((host, session) -> true);
+    }
+
+    /** Reads the files. The check of names and depth is not part of it. */
+    public SSLContext context() throws SSLException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys(), isVerifying ? trusted() : new TrustManager[] {new TrustingAll()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new SSLException("TLS cannot be set up: " + e.getMessage(), e);
+        }
+    }
+
+    private KeyManager @Nullable [] keys() throws GeneralSecurityException, SSLException {
+        if (certificate == null || key == null) {
+            return null;
+        }
+        try {
+            PemSslStore store = PemSslStore.load(PemSslStoreDetails.forCertificate(
+                            Path.of(certificate).toUri().toString())
+                    .withPrivateKey(Path.of(key).toUri().toString())
+                    .withPrivateKeyPassword(keyPassword));
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(new PemSslStoreBundle(store, null).getKeyStore(), new char[0]);
+            return factory.getKeyManagers();
+        } catch (IllegalStateException | IllegalArgumentException | UncheckedIOException e) {
+            throw new SSLException(
+                    "certfile " + certificate + " or keyfile " + key + " cannot be read. They must be PEM files on this"
+                            + " node, and an encrypted key must be PKCS #8 with the right password",
+                    e);
+        }
+    }
+
+    private TrustManager[] trusted() throws GeneralSecurityException, SSLException {
         KeyStore store = null;
         if (authorities != null) {
             store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            try (InputStream in = Files.newInputStream(authorities)) {
-                int count = 0;
+            try (InputStream in = Files.newInputStream(Path.of(authorities))) {
+                store.load(null, null);
                 for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                    count++;
-                    store.setCertificateEntry("authority-" + count, each);
+                    store.setCertificateEntry("authority-" + store.size(), each);
                 }
+            } catch (IOException | InvalidPathException e) {
+                throw new SSLException("cacertfile " + authorities + " cannot be read on this node", e);
             }
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return factory.getTrustManagers();
+    }
+
+    /** Without the password: the text of a record is what logs show. */
+    @Override
+    public String toString() {
+        return "ClientTls[verifying=" + isVerifying + "]";
     }
 }

@@ -3,8 +3,9 @@ package io.leveret.node.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.node.amqp.client.ClientSettings;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
+import io.leveret.node.tls.ClientTls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,8 @@ class BrokerAddressTest {
         assertThat(address.isLocal()).isFalse();
         assertThat(address.shown()).isEqualTo("amqps://mq.example:5671/office");
         assertThat(address).hasToString("amqps://mq.example:5671/office");
-        assertThat(address.options()).containsEntry("password", "pem");
+        assertThat(address.settings().tls().keyPassword()).isEqualTo("pem");
+        assertThat(address.settings() + " " + address.settings().tls()).doesNotContain("whistle", "pem");
     }
 
     @ParameterizedTest
@@ -40,7 +42,10 @@ class BrokerAddressTest {
                 "amqp://secret@host_1:port",
                 "amqp://secret@/%zz",
                 "amqps://secret@host?verify=verify_pear",
-                "amqp://secret@host?heartbeat=10s"
+                "amqp://secret@host?heartbeat=10s",
+                "amqp://secret@host:70000",
+                "amqp://secret@host?channel_max=many",
+                "amqp://secret@host?auth_mechanism=oauth"
             })
     void anInvalidAddressIsRefusedWithoutItsText(String uri) {
         assertThatThrownBy(() -> BrokerAddress.parse(uri))
@@ -54,24 +59,53 @@ class BrokerAddressTest {
     void aHostNameMayHaveUnderscores(String host) throws Exception {
         BrokerAddress address = BrokerAddress.parse("amqp://a_user:pass_%40word@" + host + ":7673/a_b?heartbeat=5");
 
-        ConnectionFactory client = RemoteConnections.factory(address, null);
-
-        assertThat(List.of(
-                        client.getUsername(),
-                        client.getPassword(),
-                        client.getHost(),
-                        client.getPort(),
-                        client.getVirtualHost()))
+        ClientSettings client = address.settings();
+        assertThat(List.of(client.user(), client.password(), client.host(), client.port(), client.vhost()))
                 .isEqualTo(List.of("a_user", "pass_@word", host, 7673, "a_b"));
+    }
+
+    @Test
+    void queryParametersAndDefaultsAreThoseOfRabbitMq() throws Exception {
+        assertThat(BrokerAddress.parse("AMQP://mq").settings())
+                .isEqualTo(new ClientSettings(
+                        "mq", 5672, "/", "guest", "guest", List.of("PLAIN", "AMQPLAIN"), 10, 0, 0, 10_000, null));
+        assertThat(BrokerAddress.parse(
+                                "amqps://app@mq/v?heartbeat=5&channel_max=8&frame_max=8192&connection_timeout=900"
+                                        + "&auth_mechanism=external&auth_mechanism=plain&certfile=/c%20.pem&depth=2&unknown=1"
+                                        + "&server_name_indication=other")
+                        .settings())
+                .isEqualTo(new ClientSettings(
+                        "mq",
+                        5671,
+                        "v",
+                        "app",
+                        "guest",
+                        List.of("EXTERNAL", "PLAIN"),
+                        5,
+                        8,
+                        8192,
+                        900,
+                        new ClientTls(false, null, "/c .pem", "/c .pem", null, "other", 2)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', false",
+        "cacertfile=/ca, true",
+        "verify=verify_peer, true",
+        "cacertfile=/ca&verify=verify_none, false"
+    })
+    void anAuthorityIsNamedToBeChecked(String query, boolean isVerifying) throws Exception {
+        assertThat(BrokerAddress.parse("amqps://mq?" + query).settings().tls().isVerifying())
+                .isEqualTo(isVerifying);
     }
 
     @Test
     void aPasswordMayHaveColons() throws Exception {
         BrokerAddress address = BrokerAddress.parse("amqp://someone:open:ses:ame@mq:7673/a:b");
 
-        ConnectionFactory client = RemoteConnections.factory(address, null);
-
-        assertThat(List.of(client.getPassword(), client.getPort(), client.getVirtualHost()))
+        ClientSettings client = address.settings();
+        assertThat(List.of(client.password(), client.port(), client.vhost()))
                 .isEqualTo(List.of("open:ses:ame", 7673, "a:b"));
     }
 }

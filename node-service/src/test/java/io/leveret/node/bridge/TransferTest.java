@@ -12,15 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class TransferTest {
-    private final List<Message> published = new ArrayList<>();
+    private final List<SourceMessage> published = new ArrayList<>();
     /** Tags that the source still has. */
     private final TreeSet<Long> held = new TreeSet<>();
 
     private final Transfer.Ends ends = new Transfer.Ends() {
         @Override
-        public void publish(long number, SourceMessage message) {
-            published.add(message.message());
-            assertThat(number).isEqualTo(published.size());
+        public void publish(SourceMessage message) {
+            published.add(message);
         }
 
         @Override
@@ -68,13 +67,9 @@ class TransferTest {
                 } else if (!unconfirmed.isEmpty()) {
                     long number = new ArrayList<>(unconfirmed).get(random.nextInt(unconfirmed.size()));
                     boolean isMultiple = random.nextBoolean();
-                    int before = unconfirmed.size();
-                    if (isMultiple) {
-                        unconfirmed.headSet(number, true).clear();
-                    } else {
-                        unconfirmed.remove(number);
-                    }
-                    assertThat(transfer.confirmed(number, isMultiple)).isEqualTo(before - unconfirmed.size());
+                    List<Long> tags = List.copyOf(unconfirmed.subSet(isMultiple ? 0 : number, true, number, true));
+                    tags.forEach(unconfirmed::remove);
+                    assertThat(transfer.confirmed(tags)).isEqualTo(tags.size());
                 }
                 for (long each = unconfirmed.isEmpty() ? 1 : unconfirmed.last() + 1; each <= published.size(); each++) {
                     if (held.contains(each)) {
@@ -109,11 +104,48 @@ class TransferTest {
         take(transfer, 2);
         take(transfer, 3);
         assertThat(published).hasSize(2);
-        transfer.confirmed(1, false);
+        transfer.confirmed(List.of(1L));
         assertThat(transfer.isComplete()).isFalse();
-        transfer.confirmed(2, false);
+        transfer.confirmed(List.of(2L));
         assertThat(transfer.isComplete()).isTrue();
         assertThat(held).containsExactly(3L);
+    }
+
+    @Test
+    void refusedMessagesAreHeldAndPublishedAgainOneAtATime() {
+        Transfer transfer = transfer(AckMode.ON_CONFIRM, 3);
+        for (long tag = 1; tag <= 3; tag++) {
+            take(transfer, tag);
+        }
+        assertThat(transfer.refused(List.of(2L))).isTrue();
+        assertThat(transfer.refused(List.of(1L))).as("a retry is due already").isFalse();
+        transfer.confirmed(List.of(3L));
+        assertThat(held).containsExactly(1L, 2L);
+        assertThat(transfer.isComplete()).isFalse();
+
+        published.clear();
+        transfer.retry();
+        assertThat(published).extracting(SourceMessage::tag).containsExactly(1L);
+        transfer.confirmed(List.of(1L));
+        transfer.confirmed(List.of(2L));
+
+        assertThat(published).hasSize(2).allMatch(SourceMessage::isRedelivered);
+        assertThat(held).isEmpty();
+        assertThat(transfer.isComplete()).isTrue();
+    }
+
+    @Test
+    void noMessagePassesOneThatCannotBeTaken() {
+        Transfer transfer = transfer(AckMode.ON_CONFIRM, SourceSettings.FOREVER);
+        take(transfer, 1);
+        held.add(2L);
+        transfer.stuck(2);
+        take(transfer, 3);
+        transfer.confirmed(List.of(1L));
+
+        assertThat(published).hasSize(1);
+        assertThat(held).containsExactly(2L, 3L);
+        assertThat(transfer.held()).isEqualTo(2);
     }
 
     @Test

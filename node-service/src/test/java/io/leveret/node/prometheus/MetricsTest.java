@@ -277,10 +277,20 @@ class MetricsTest {
 
         String url = "https://localhost:" + tlsPort + "/figures";
         HttpClient known = HttpClient.newBuilder()
-                .sslContext(ClientTls.context(certificate, certificate, key, null))
+                .sslContext(ClientTls.of(
+                                Map.of(
+                                        "cacertfile",
+                                        "" + certificate,
+                                        "certfile",
+                                        "" + certificate,
+                                        "keyfile",
+                                        "" + key),
+                                true)
+                        .context())
                 .build();
         HttpClient stranger = HttpClient.newBuilder()
-                .sslContext(ClientTls.context(certificate, null, null, null))
+                .sslContext(ClientTls.of(Map.of("cacertfile", "" + certificate), true)
+                        .context())
                 .build();
         try (MetricsServer secure = serve(endpoints);
                 Connection connection = CLIENTS.newConnection()) {

@@ -257,7 +257,7 @@ final class SimulatedDeadLetters {
         }
 
         @Override
-        public CompletionStage<QueueDemand> demand() {
+        public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
             throw new UnsupportedOperationException();
         }
 

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a migration would do, or has done.
  *
- * @param messages how many messages wait at the other cluster; null when only a definitions file was given
+ * @param messages how many messages wait at the other cluster; null when only a definitions file was given, or its statistics are off
  * @param bytes the size of their bodies
  * @param diskFree the free disk space of the node here that has the least, in bytes; each copy of a queue needs its own
  * @param test what happened to the test message; null when none was sent
+ * @param left after a forced finish: what may still be at the cluster that was left
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationReport(
@@ -19,4 +20,5 @@ public record MigrationReport(
         @Nullable Long messages,
         @Nullable Long bytes,
         @JsonProperty("disk_free") @Nullable Long diskFree,
-        @Nullable String test) {}
+        @Nullable String test,
+        @Nullable String left) {}

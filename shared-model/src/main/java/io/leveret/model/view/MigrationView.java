@@ -2,6 +2,8 @@ package io.leveret.model.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param draining patterns of the queues whose messages are all taken
  * @param startedAt in UTC
  * @param error why the other cluster does not answer; then counts and clients are missing
- * @param clients who is still connected to the other cluster
+ * @param clients who is still connected to the side that gives
+ * @param faults why definitions that have appeared there do not follow
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationView(
@@ -23,7 +26,8 @@ public record MigrationView(
         @JsonProperty("started_at") String startedAt,
         @Nullable String error,
         List<MovingQueue> queues,
-        List<RemainingClient> clients) {
+        List<RemainingClient> clients,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> faults) {
     public static final String HERE = "here";
     public static final String BACK = "back";
 
@@ -34,8 +38,8 @@ public record MigrationView(
      * @param perSecond how fast their number falls; null when it does not
      * @param secondsLeft until the queue is empty there, at this speed
      * @param moved messages since the node that leads the queue began to move it
-     * @param state {@code waiting} for consumers, {@code moving}, {@code starting} or {@code error}
-     * @param reason of an error
+     * @param state {@code waiting} for consumers, {@code moving}, {@code blocked} by its target, {@code starting} or {@code error}
+     * @param reason of an error, a block or an unknown length
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record MovingQueue(

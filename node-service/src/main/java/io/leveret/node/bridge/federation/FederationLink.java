@@ -30,6 +30,11 @@ public sealed interface FederationLink extends BridgePlan {
     Upstream upstream();
 
     @Override
+    default Label label() {
+        return new Label(Kind.FEDERATION, vhost(), name(), upstream().name());
+    }
+
+    @Override
     default String connectionName() {
         return "Federation link (upstream: " + upstream().name() + ")";
     }

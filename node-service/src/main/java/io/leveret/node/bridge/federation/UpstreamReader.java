@@ -53,6 +53,7 @@ public final class UpstreamReader {
             Map.entry("bind-nowait", FLAG),
             Map.entry("keep-origin", FLAG),
             Map.entry("ack-mode", oneOf("on-confirm", "on-publish", "no-ack")),
+            Map.entry("queue-type", oneOf("classic", "quorum")),
             Map.entry("channel-use-mode", oneOf("multiple", "single")),
             Map.entry("resource-cleanup-mode", oneOf("default", "never")));
 
@@ -90,7 +91,7 @@ public final class UpstreamReader {
 
     /** The vhosts of this cluster that a valid upstream reads. */
     public static List<VhostName> localVhosts(ParameterDefinition upstream) {
-        return addresses(((Map<?, ?>) upstream.value()).get(URI), new ArrayList<>()).stream()
+        return addresses(upstream).stream()
                 .filter(BrokerAddress::isLocal)
                 .map(BrokerAddress::localVhost)
                 .toList();
@@ -113,6 +114,13 @@ public final class UpstreamReader {
                 faults.add("Key \"" + key + "\" is not known in " + name);
             }
         });
+    }
+
+    /** As in RabbitMQ, a URI without a vhost means that of the upstream. For a shovel it means "/". */
+    private static List<BrokerAddress> addresses(ParameterDefinition upstream) {
+        return addresses(((Map<?, ?>) upstream.value()).get(URI), new ArrayList<>()).stream()
+                .map(each -> each.orVhost(upstream.vhost()))
+                .toList();
     }
 
     private static List<BrokerAddress> addresses(@Nullable Object given, List<String> faults) {
@@ -146,13 +154,17 @@ public final class UpstreamReader {
         Map<String, Object> arguments = new TreeMap<>();
         copy(values, "expires", arguments, "x-expires");
         copy(values, "message-ttl", arguments, "x-message-ttl");
-        copy(values, "ha-policy", arguments, "x-ha-policy");
+        if ("quorum".equals(values.get("queue-type"))) {
+            arguments.put("x-queue-type", "quorum");
+        } else {
+            copy(values, "ha-policy", arguments, "x-ha-policy");
+        }
         arguments.put(Federation.PURPOSE, Federation.FEDERATION);
         int prefetch = number(values, "prefetch-count", PREFETCH);
         return new Upstream(
                 parameter.name(),
                 authors,
-                addresses(values.get(URI), new ArrayList<>()),
+                addresses(parameter),
                 text(values, "exchange"),
                 text(values, "queue"),
                 prefetch == 0 ? PREFETCH : Math.min(PREFETCH_MAX, prefetch),

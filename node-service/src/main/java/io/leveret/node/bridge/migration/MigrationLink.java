@@ -45,6 +45,11 @@ public record MigrationLink(
     }
 
     @Override
+    public Label label() {
+        return new Label(Kind.MIGRATION, name().vhost(), name().value(), "");
+    }
+
+    @Override
     public String shown() {
         return "the migration of queue '" + name().value() + "' in vhost '" + name().vhost() + "'";
     }
@@ -104,7 +109,7 @@ public record MigrationLink(
 
     @Override
     public Stamp stamp(Route route) {
-        return isBack ? MigrationStamps.back(name().value()) : MigrationStamps::here;
+        return isBack ? MigrationStamps.back(name().value()) : (taken, nowMillis) -> taken.message();
     }
 
     /** The bridge runs where its messages are stored. */

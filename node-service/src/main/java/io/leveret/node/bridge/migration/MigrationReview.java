@@ -71,6 +71,7 @@ public final class MigrationReview {
         all("vhosts", each -> null);
         all("permissions", each -> null);
         all("topic_permissions", each -> null);
+        all("global_parameters", each -> null);
         all("parameters", MigrationReview::parameter);
         all("policies", MigrationReview::policy);
         all(QUEUES, each -> null);
@@ -98,7 +99,8 @@ public final class MigrationReview {
         }
     }
 
-    private static String name(String kind, JsonNode object) {
+    /** What an operator knows an object of a definitions file by. */
+    public static String name(String kind, JsonNode object) {
         return switch (kind) {
             case "bindings" ->
                 object.path("source").asString("") + " -> "

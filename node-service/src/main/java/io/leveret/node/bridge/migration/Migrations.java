@@ -1,6 +1,5 @@
 package io.leveret.node.bridge.migration;
 
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
@@ -81,13 +80,13 @@ public final class Migrations implements Planner {
     }
 
     /** Release 0.3.0 has stored addresses without a check. One that is usable is enough. */
-    private static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
-        String encoded = PercentEncoding.encode(vhost.value());
+    public static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
+
         List<BrokerAddress> addresses = new ArrayList<>();
         String fault = "is missing";
         for (String broker : migration.brokers()) {
             try {
-                BrokerAddress address = BrokerAddress.parse(broker + "/" + encoded);
+                BrokerAddress address = BrokerAddress.parse(broker).orVhost(vhost);
                 if (!address.isLocal()) {
                     addresses.add(address);
                 }

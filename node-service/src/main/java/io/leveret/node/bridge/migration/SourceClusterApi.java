@@ -3,13 +3,13 @@ package io.leveret.node.bridge.migration;
 import io.leveret.model.PercentEncoding;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.HostUri;
+import io.leveret.node.tls.ClientTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -29,7 +30,7 @@ public final class SourceClusterApi {
 
     private static final int CONNECT_MILLIS_MAX = 5_000;
     private static final int SILENCE_MILLIS_MAX = 20_000;
-    private static final int PORT_MAX = 65_535;
+
     /** The definitions of 100,000 queues take about 20 MB. */
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
@@ -42,25 +43,28 @@ public final class SourceClusterApi {
     private final String host;
     private final String user;
     private final String password;
+    private final String rawQuery;
+    private final ClientTls tls;
 
-    /** @param address such as {@code http://user:password@host:15672} */
+    /** @param address such as {@code http://user:password@host:15672}, perhaps with the TLS parameters of an AMQP URI */
     public SourceClusterApi(String address) throws MigrationException {
-        HostUri parsed = parsed(address);
-        URI uri = parsed.rest();
-        String userInfo = uri.getRawUserInfo();
-        if (userInfo == null || !userInfo.contains(":") || !isHttp(uri.getScheme()) || uri.getPort() > PORT_MAX) {
+        HostUri uri = parsed(address);
+        if (uri.user() == null
+                || uri.password() == null
+                || !List.of("http", "https").contains(uri.scheme())) {
             throw new MigrationException(WANTED);
         }
-        int colon = userInfo.indexOf(':');
-        host = parsed.host();
-        user = URLDecoder.decode(userInfo.substring(0, colon).replace("+", "%2B"), StandardCharsets.UTF_8);
-        password = URLDecoder.decode(userInfo.substring(colon + 1).replace("+", "%2B"), StandardCharsets.UTF_8);
-        String path = uri.getRawPath() == null ? "" : uri.getRawPath().replaceFirst("/+$", "");
-        base = uri.getScheme() + "://" + host + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + path;
-    }
-
-    private static boolean isHttp(@Nullable String scheme) {
-        return "http".equals(scheme) || "https".equals(scheme);
+        host = uri.host();
+        user = uri.user();
+        password = uri.password();
+        rawQuery = uri.rawQuery();
+        base = uri.scheme() + "://" + host + (uri.port() < 0 ? "" : ":" + uri.port())
+                + uri.rawPath().replaceFirst("/+$", "");
+        try {
+            tls = ClientTls.of(uri.options(), true);
+        } catch (IllegalArgumentException e) {
+            throw new MigrationException("the address of the other cluster " + e.getMessage());
+        }
     }
 
     /** The exception of an invalid URI has its text, so it is not passed on. */
@@ -113,6 +117,9 @@ public final class SourceClusterApi {
                 Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
         HttpURLConnection request =
                 (HttpURLConnection) URI.create(base + path).toURL().openConnection();
+        if (request instanceof HttpsURLConnection secure) {
+            tls.applyTo(secure);
+        }
         request.setRequestMethod(method);
         request.setInstanceFollowRedirects(false);
         request.setConnectTimeout(CONNECT_MILLIS_MAX);
@@ -137,7 +144,7 @@ public final class SourceClusterApi {
 
     /**
      * The AMQP addresses of its nodes, without a vhost. The first is the machine that answers the HTTP API. Nodes whose
-     * host names are unknown here, or fit in no URI, are left out.
+     * host names are unknown here, or fit in no URI, are left out. With query parameters, which they inherit, TLS is preferred.
      */
     public List<String> brokers() throws MigrationException {
         return brokers(get("/api/overview"), SourceClusterApi::isKnown);
@@ -146,7 +153,8 @@ public final class SourceClusterApi {
     List<String> brokers(JsonNode overview, Predicate<String> isKnown) throws MigrationException {
         String asked = overview.path("node").asString("");
         Set<String> addresses = new LinkedHashSet<>();
-        for (String protocol : List.of("amqp", "amqp/ssl")) {
+        boolean prefersTls = base.startsWith("https") && !rawQuery.isEmpty();
+        for (String protocol : prefersTls ? List.of("amqp/ssl", "amqp") : List.of("amqp", "amqp/ssl")) {
             for (boolean isAsked : new boolean[] {true, false}) {
                 for (JsonNode each : overview.path("listeners")) {
                     String node = each.path("node").asString("");
@@ -164,12 +172,14 @@ public final class SourceClusterApi {
                 return List.copyOf(addresses);
             }
         }
-        throw new MigrationException(base + " lists no AMQP port. Name the AMQP addresses yourself");
+        throw new MigrationException(
+                base
+                        + " lists no AMQP port, as when its statistics are off. Name the addresses: --amqp amqp://user:password@host");
     }
 
     private String address(String scheme, String at, JsonNode port) {
         return scheme + "://" + PercentEncoding.encode(user) + ":" + PercentEncoding.encode(password) + "@" + at + ":"
-                + port.asInt(-1);
+                + port.asInt(-1) + (rawQuery.isEmpty() ? "" : "?" + rawQuery);
     }
 
     private static boolean isUsable(String address) {

@@ -53,8 +53,8 @@ public record ShovelDefinition(
                 isPaused,
                 definitions,
                 newFile,
-                source,
-                target);
+                atSource.after(source),
+                atTarget.after(target));
     }
 
     /** The word of the API: {@code static} or {@code dynamic}. */
@@ -76,6 +76,11 @@ public record ShovelDefinition(
     /** The exchange at the source; null when there is a queue. */
     SourcePlace.@Nullable Exchange sourceExchange() {
         return from.place() instanceof SourcePlace.Exchange exchange ? exchange : null;
+    }
+
+    @Override
+    public Label label() {
+        return new Label(Kind.SHOVEL, vhost, name, "");
     }
 
     @Override

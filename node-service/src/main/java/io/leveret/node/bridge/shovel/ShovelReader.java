@@ -53,11 +53,13 @@ public final class ShovelReader {
             "src-consumer-args",
             "src-prefetch-count",
             "src-delete-after",
+            "src-predeclared",
             DEFINITIONS,
             "dest-protocol",
             "dest-uri",
             "dest-queue",
             "dest-queue-args",
+            "dest-predeclared",
             "dest-exchange",
             "dest-exchange-key",
             "dest-publish-properties",
@@ -129,8 +131,14 @@ public final class ShovelReader {
                 flag(PAUSED),
                 definitions(),
                 null,
-                Declarations.NONE,
-                Declarations.NONE);
+                expected("src-predeclared", "src-queue"),
+                expected("dest-predeclared", "dest-queue"));
+    }
+
+    private Declarations expected(String flag, String queueKey) {
+        return flag(flag) && values.get(queueKey) instanceof String queue && !queue.isEmpty()
+                ? new Declarations(List.of(new Declarations.Expected(queue)))
+                : Declarations.NONE;
     }
 
     private @Nullable ApiAddress definitions() {

@@ -2,9 +2,11 @@ package io.leveret.node.broker.queue;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subscriptions of a queue. Admits them, and chooses the single active consumer. A passive subscription, which
@@ -17,6 +19,9 @@ final class Consumers {
     private final Set<SubscriptionState> all = new LinkedHashSet<>();
 
     private final DeliveryScheduler scheduler = new DeliveryScheduler();
+    /** Bridges that fetch messages for these consumers. Null without any, as for most queues. */
+    private @Nullable Set<Runnable> watching;
+
     private boolean isSingleActive;
 
     Consumers(boolean isSingleActive) {
@@ -69,6 +74,11 @@ final class Consumers {
         if (isSingleActive && subscription.isChosen) {
             choose();
         }
+        Set<Runnable> told = watching;
+        if (told != null && consumers.stream().allMatch(each -> each.priority() < 0)) {
+            watching = null;
+            told.forEach(Runnable::run);
+        }
         return consumers.isEmpty();
     }
 
@@ -101,7 +111,7 @@ final class Consumers {
     }
 
     /** @param ready messages that wait for a consumer */
-    QueueDemand demand(long ready) {
+    QueueDemand demand(long ready, @Nullable Runnable whenConsumersLeave) {
         int count = 0;
         boolean hasRoom = false;
         for (SubscriptionState each : consumers) {
@@ -109,6 +119,10 @@ final class Consumers {
                 count++;
                 hasRoom |= each.canTake();
             }
+        }
+        if (count > 0 && whenConsumersLeave != null) {
+            watching = watching == null ? new HashSet<>() : watching;
+            watching.add(whenConsumersLeave);
         }
         return new QueueDemand(ready, count, hasRoom);
     }

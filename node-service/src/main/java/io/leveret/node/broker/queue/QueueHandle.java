@@ -67,8 +67,13 @@ public interface QueueHandle {
 
     CompletionStage<QueueCounts> counts();
 
-    /** Whether consumers wait for messages. Does not count as use of the queue. */
-    CompletionStage<QueueDemand> demand();
+    /**
+     * Whether consumers wait for messages. Does not count as use of the queue.
+     *
+     * @param whenConsumersLeave runs once on the queue's executor when the last of the consumers that count has left,
+     *     but only if this node leads the queue
+     */
+    CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave);
 
     /** Removes the ready messages. @return how many */
     CompletionStage<Long> purge();

@@ -446,10 +446,10 @@ public final class QueueLeader {
         return new QueueCounts(ready.count(), live.count() - ready.count(), consumers.count());
     }
 
-    /** Whether consumers wait for messages. */
-    public QueueDemand demand() {
+    /** See {@link QueueHandle#demand}. */
+    public QueueDemand demand(@Nullable Runnable whenConsumersLeave) {
         executor.assertInside();
-        return consumers.demand(ready.count());
+        return consumers.demand(ready.count(), whenConsumersLeave);
     }
 
     public QueueStatistics statistics() {

@@ -137,8 +137,8 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand() {
-        return questions.ask(route, new QueueQuestion.Demand(), deadlineNanos);
+    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
+        return questions.ask(route, new QueueQuestion.Demand(whenConsumersLeave), deadlineNanos);
     }
 
     @Override

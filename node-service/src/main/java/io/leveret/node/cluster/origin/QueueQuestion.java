@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A rare question to the leader of a queue, and the layout of its answer.
@@ -40,7 +41,7 @@ sealed interface QueueQuestion<T> {
             case 1 -> new Counts();
             case 2 -> new Purge();
             case 3 -> new Statistics();
-            case 4 -> new Demand();
+            case 4 -> new Demand(null);
             default -> throw new IllegalArgumentException("question " + number);
         };
     }
@@ -98,11 +99,11 @@ sealed interface QueueQuestion<T> {
         }
     }
 
-    /** Whether consumers wait for messages. */
-    record Demand() implements QueueQuestion<QueueDemand> {
+    /** Whether consumers wait for messages. The callback does not travel to another node. */
+    record Demand(@Nullable Runnable whenConsumersLeave) implements QueueQuestion<QueueDemand> {
         @Override
         public QueueDemand ask(QueueLeader leader) {
-            return leader.demand();
+            return leader.demand(whenConsumersLeave);
         }
 
         @Override

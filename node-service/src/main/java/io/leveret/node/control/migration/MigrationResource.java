@@ -35,6 +35,8 @@ import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Pause;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Moves a running RabbitMQ cluster to this one: {@code leveretctl migrate}. */
@@ -63,17 +66,23 @@ public final class MigrationResource {
 
     public void addTo(Routes routes) {
         MigrationStatus status = new MigrationStatus(resources);
+        MigrationProof proof = new MigrationProof(resources, status, clock);
+        status.addTo(routes);
+        proof.addTo(routes);
         routes.add("POST", "migration/check", this::check)
                 .add("POST", "migration", this::start)
-                .add("GET", "migration", request -> Answer.of(status.view(underWay())))
-                .add("GET", "node/migration", request -> Answer.of(status.here()))
+                .add("GET", "migration", request -> Answer.of(status.view(underWay(), false)))
                 .add("POST", "migration/drain", this::drain)
                 .add("POST", "migration/back", this::back)
-                .add("DELETE", "migration", request -> finish(request, status));
+                .add("DELETE", "migration", request -> finish(request, status, proof));
     }
 
-    /** What the other cluster has. */
-    private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners) {}
+    /** What the other cluster has. Queues and listeners are missing nodes if it was not asked. */
+    private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners) {
+        static Found in(JsonNode file) {
+            return new Found(file, MissingNode.getInstance(), MissingNode.getInstance());
+        }
+    }
 
     private static Found ask(SourceClusterApi other) throws MigrationException {
         return new Found(
@@ -85,11 +94,10 @@ public final class MigrationResource {
     private Answer check(ControlRequest request) {
         JsonNode file = request.json().path("definitions");
         if (file.isObject()) {
-            JsonNode nothing = Json.MAPPER.createArrayNode();
-            return Answer.of(report(new Found(file, nothing, nothing), image(), null, null));
+            return Answer.of(report(Found.in(file), image(), Map.of(), null));
         }
         try {
-            return Answer.of(report(ask(new SourceClusterApi(source(request))), image(), null, null));
+            return Answer.of(report(ask(new SourceClusterApi(source(request))), image(), Map.of(), null));
         } catch (MigrationException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
         }
@@ -105,36 +113,38 @@ public final class MigrationResource {
 
     /**
      * @param image the definitions of this cluster before the migration
-     * @param faults of an import that was made; null to find out without a change
+     * @param faults of an import that was made, besides those that its plan shows
      */
     private MigrationReport report(
-            Found found, DefinitionsImage image, @Nullable Map<JsonNode, String> faults, @Nullable String test) {
-        Map<JsonNode, String> known = faults == null ? plan(found.definitions).leftOut() : faults;
+            Found found, DefinitionsImage image, Map<JsonNode, String> faults, @Nullable String test) {
+        Map<JsonNode, String> known = plan(found.definitions).leftOut();
+        known.putAll(faults);
         List<MigrationFinding> findings = new MigrationReview(
                         found.definitions,
                         found.queues,
                         (kind, object) -> known.get(object),
                         name -> image.user(new UserName(name)) != null)
                 .findings(found.listeners);
-        boolean isAsked = !found.listeners.isEmpty();
         return new MigrationReport(
                 findings,
-                isAsked ? sum(found.queues, "messages") : null,
-                isAsked ? sum(found.queues, "message_bytes") : null,
+                sum(found.queues, "messages"),
+                sum(found.queues, "message_bytes"),
                 leastDiskFree(),
-                test);
+                test,
+                null);
     }
 
     private DefinitionsImport plan(JsonNode file) {
         return DefinitionsImport.plan(resources.scope(), DefinitionsFile.of(file), null);
     }
 
-    private static long sum(JsonNode queues, String member) {
-        long sum = 0;
-        for (JsonNode each : queues) {
-            sum += each.path(member).asLong(0);
-        }
-        return sum;
+    /** Null if a queue lacks the figure, as all do when statistics are off. */
+    private static @Nullable Long sum(JsonNode queues, String member) {
+        List<JsonNode> figures =
+                queues.values().stream().map(each -> each.path(member)).toList();
+        return queues.isArray() && figures.stream().allMatch(JsonNode::isNumber)
+                ? Long.valueOf(figures.stream().mapToLong(JsonNode::asLong).sum())
+                : null;
     }
 
     private @Nullable Long leastDiskFree() {
@@ -166,7 +176,7 @@ public final class MigrationResource {
 
     private Answer start(ControlRequest request) {
         Migration before = current();
-        if (before != null && !before.isBack() && isAuthorAdministrator(before)) {
+        if (before != null && !before.isBack() && isAuthorAdministrator(before, image())) {
             throw ControlRefusal.badRequest("a migration is under way. End it first with 'leveretctl migrate finish'");
         }
         resources.writable();
@@ -179,8 +189,9 @@ public final class MigrationResource {
                 return Answer.of(report(found, image(), Map.of(), test(other, found)));
             }
             List<String> brokers = brokers(request, other);
-            if (brokers.stream().anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0)) {
-                // An underscore in a host name stops every node of a release that lacks this flag.
+            if (brokers.stream()
+                    .anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0 || each.contains("?"))) {
+                // A release that lacks this flag stops at an underscore in a host name, and misreads a query.
                 resources.require(Feature.DISK_RECOVERY);
             }
             List<Map<String, Object>> held = new ArrayList<>();
@@ -197,9 +208,9 @@ public final class MigrationResource {
     }
 
     /** If not, the links have stopped, and another start takes the migration over. */
-    private boolean isAuthorAdministrator(Migration migration) {
+    static boolean isAuthorAdministrator(Migration migration, DefinitionsImage image) {
         UserName author = migration.author();
-        return author == null || image().hasTag(author, UserDefinition.ADMINISTRATOR);
+        return author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR);
     }
 
     /** AMQP addresses from the request, or those that the other cluster lists. */
@@ -208,11 +219,9 @@ public final class MigrationResource {
         for (JsonNode each : request.json().path("amqp")) {
             try {
                 BrokerAddress address = BrokerAddress.parse(each.asString(""));
-                if (address.isLocal()
-                        || address.vhost() != null
-                        || !address.options().isEmpty()) {
+                if (address.isLocal() || address.vhost() != null) {
                     throw ControlRefusal.badRequest(
-                            "an AMQP address for a migration has no vhost and no options: amqp://user:password@host");
+                            "an AMQP address for a migration has a host and no vhost: amqp://user:password@host");
                 }
                 named.add(address.uri());
             } catch (InvalidAddressException e) {
@@ -299,27 +308,44 @@ public final class MigrationResource {
         return Answer.done();
     }
 
-    private Answer finish(ControlRequest request, MigrationStatus status) {
+    private Answer finish(ControlRequest request, MigrationStatus status, MigrationProof proof) {
         Migration migration = underWay();
-        if (!request.flag("force")) {
-            refuseIfUnfinished(status.view(migration));
+        if (request.flag("force")) {
+            MigrationView view = status.view(migration, false);
+            String left = Objects.requireNonNullElse(
+                    MigrationProof.objection(view, false), "--force has skipped the proof that nothing is left");
+            return end(request, migration, view, left);
         }
-        JsonNode file = Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : migration.held()));
-        Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
-        resources.change(new DefinitionChange.SetMigration(null));
-        JsonNode nothing = Json.MAPPER.createArrayNode();
-        return Answer.of(report(new Found(file, nothing, nothing), image(), faults, null));
+        return proof.whenEmpty(migration, request.flag("ignore-clients"), view -> end(request, migration, view, null));
     }
 
-    private static void refuseIfUnfinished(MigrationView view) {
-        long left = view.queues().stream()
-                .mapToLong(each -> Objects.requireNonNullElse(each.left(), 0L))
-                .sum();
-        if (view.error() != null) {
-            throw ControlRefusal.badRequest("whether anything is left is unknown: " + view.error());
-        } else if (left > 0 || !view.clients().isEmpty()) {
-            throw ControlRefusal.badRequest("there are still " + left + " messages and "
-                    + view.clients().size() + " clients left: see 'leveretctl migrate status'");
+    /** @param left what may still be at the cluster that is left; null if it is empty */
+    private Answer end(ControlRequest request, Migration migration, MigrationView view, @Nullable String left) {
+        JsonNode file =
+                Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : held(migration, view)));
+        Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
+        resources.change(new DefinitionChange.SetMigration(null));
+        List<MigrationFinding> findings =
+                new ArrayList<>(report(Found.in(file), image(), faults, null).findings());
+        view.faults()
+                .forEach(each ->
+                        findings.add(new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, each)));
+        return Answer.of(new MigrationReport(findings, null, null, null, null, left));
+    }
+
+    /** Those of the start count, too, because an operator may have had to delete them there to stop their consumers. */
+    private static Collection<Map<String, Object>> held(Migration migration, MigrationView view) {
+        List<Map<String, Object>> all = new ArrayList<>(migration.held());
+        if (view.error() == null) {
+            try {
+                withoutHeld(new SourceClusterApi(migration.source()).get("/api/definitions"), all);
+            } catch (MigrationException e) {
+                throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
+            }
         }
+        Map<String, Map<String, Object>> latest = new LinkedHashMap<>();
+        all.forEach(
+                each -> latest.put(each.get("component") + "\0" + each.get("vhost") + '\0' + each.get("name"), each));
+        return latest.values();
     }
 }

@@ -1,44 +1,44 @@
 package io.leveret.node.control.migration;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MigrationView;
 import io.leveret.model.view.MigrationView.MovingQueue;
-import io.leveret.model.view.MigrationView.RemainingClient;
 import io.leveret.node.bridge.BridgeProgress.Snapshot;
 import io.leveret.node.bridge.BridgeProgress.State;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.bridge.Plans;
+import io.leveret.node.bridge.RemoteConnections.Endpoint;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationLink;
 import io.leveret.node.bridge.migration.Migrations;
 import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Json;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.migration.Remainder.Left;
 import io.leveret.node.control.resource.Resources;
-import io.leveret.node.control.view.ClusterView;
-import io.leveret.node.metrics.NodeReport.Part;
-import io.leveret.node.metrics.QueueReport;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** How far a migration is. */
+/** How far a migration is: the bridges of all nodes, beside what is left to move. */
 final class MigrationStatus {
     private static final DateTimeFormatter TIMES =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final String CONNECTIONS = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
-            + "name,client_properties.connection_name,client_properties.product";
-    private static final String QUEUES = "/api/queues?columns=vhost,name,messages,messages_details.rate";
 
     private final Resources resources;
 
@@ -46,21 +46,26 @@ final class MigrationStatus {
         this.resources = resources;
     }
 
-    /** Messages that are still at the side that gives, and how their number changes. */
-    private record Left(@Nullable Long messages, double perSecond) {
-        private static final Left UNKNOWN = new Left(null, 0);
+    void addTo(Routes routes) {
+        routes.add("GET", "node/migration", request -> Answer.of(links()))
+                .add("GET", "node/migration/connections", request -> Answer.of(endpoints()))
+                .add("GET", "node/migration/faults", request -> Answer.of(faults()));
     }
 
-    /** The links that this node runs. */
-    List<MovingQueue> here() {
+    private Bridges bridges() {
+        return resources.scope().bridges();
+    }
+
+    /** The bridges that this node runs. What they hold unacknowledged counts as left. */
+    List<MovingQueue> links() {
         List<MovingQueue> moving = new ArrayList<>();
-        for (Bridges.Running each : resources.scope().bridges().here()) {
+        for (Bridges.Running each : bridges().here()) {
             if (each.plan() instanceof MigrationLink link) {
                 Snapshot now = each.progress();
                 moving.add(new MovingQueue(
                         link.name().vhost().value(),
                         link.name().value(),
-                        null,
+                        (long) each.held(),
                         null,
                         null,
                         now.moved(),
@@ -72,111 +77,119 @@ final class MigrationStatus {
     }
 
     private static String state(Snapshot now) {
-        if (now.state() == State.RUNNING) {
-            return now.isIdle() ? "waiting" : "moving";
+        if (now.isDown()) {
+            return "error";
+        } else if (now.isBlocked()) {
+            return "blocked";
+        } else if (now.isIdle()) {
+            return "waiting";
         }
-        return now.reason() == null ? "starting" : "error";
+        return now.state() == State.RUNNING ? "moving" : "starting";
     }
 
-    /** Asks all nodes and the other cluster. */
-    MigrationView view(Migration migration) {
-        List<MovingQueue> links = new ArrayList<>(here());
-        List<NodeName> others = resources.cluster().image().nodes().values().stream()
+    private List<Endpoint> endpoints() {
+        return bridges().connections().endpoints(MigrationLink.CONNECTION_NAME);
+    }
+
+    private List<String> faults() {
+        return bridges().migrationRounds().faults();
+    }
+
+    List<NodeName> otherNodes() {
+        return resources.cluster().image().nodes().values().stream()
                 .filter(ClusterNode::isLive)
                 .map(ClusterNode::name)
                 .filter(name -> !name.equals(resources.scope().store().localNode()))
                 .toList();
-        for (JsonNode answer :
-                resources.cluster().glances(others, "/node/migration").values()) {
-            answer.forEach(each -> links.add(Json.convert(each, MovingQueue.class)));
+    }
+
+    private <T> List<T> ofAllNodes(List<T> own, String path, Class<T> type) {
+        List<T> all = new ArrayList<>(own);
+        for (JsonNode answer : resources.cluster().glances(otherNodes(), path).values()) {
+            answer.forEach(each -> all.add(Json.MAPPER.treeToValue(each, type)));
         }
-        for (Plans.Failure each :
-                Plans.of(resources.cluster().image(), List.of(new Migrations())).failures()) {
-            links.add(new MovingQueue(
-                    each.subject().vhost(), each.subject().name(), null, null, null, 0, "error", each.reason()));
-        }
+        return all;
+    }
+
+    /**
+     * Asks all nodes and the other cluster.
+     *
+     * @param isProof see {@link RemainderThere}
+     */
+    MigrationView view(Migration migration, boolean isProof) {
         String shown = "";
         String error = null;
-        Map<String, Left> left = Map.of();
-        List<RemainingClient> clients = List.of();
+        Remainder remainder = new Remainder(List.of(), List.of());
         try {
             SourceClusterApi other = new SourceClusterApi(migration.source());
             shown = other.shown();
-            left = migration.isBack() ? leftHere() : leftThere(other);
-            clients = clients(other);
+            remainder = migration.isBack()
+                    ? RemainderHere.find(resources.cluster())
+                    : new RemainderThere(migration, other, bridges().connections(), isProof)
+                            .find(() -> ofAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
         } catch (MigrationException e) {
             error = e.getMessage();
         }
-        Map<String, Left> known = left;
         return new MigrationView(
                 shown,
                 migration.isBack() ? MigrationView.BACK : MigrationView.HERE,
                 migration.draining(),
                 TIMES.format(Instant.ofEpochMilli(migration.startedAtMillis())),
                 error,
-                links.stream()
-                        .map(each -> with(each, known.getOrDefault(key(each.vhost(), each.name()), Left.UNKNOWN)))
-                        .toList(),
-                clients);
+                rows(migration, remainder.queues(), error),
+                remainder.clients(),
+                ofAllNodes(faults(), "/node/migration/faults", String.class));
     }
 
-    private static String key(String vhost, String name) {
-        return vhost + '\0' + name;
+    /** One row for each queue that has a bridge, or is at the side that gives. */
+    private List<MovingQueue> rows(Migration migration, List<Left> left, @Nullable String error) {
+        ClusterImage image = resources.cluster().image();
+        Map<List<String>, MovingQueue> links = new HashMap<>();
+        ofAllNodes(links(), "/node/migration", MovingQueue.class)
+                .forEach(each -> links.put(List.of(each.vhost(), each.name()), each));
+        for (Plans.Failure each : Plans.of(image, List.of(new Migrations())).failures()) {
+            Plans.Subject queue = each.subject();
+            links.put(List.of(queue.vhost(), queue.name()), idle(queue.vhost(), queue.name(), "error", each.reason()));
+        }
+        List<MovingQueue> rows = new ArrayList<>();
+        for (Left each : left) {
+            MovingQueue link = links.remove(List.of(each.vhost(), each.name()));
+            // This cluster's own counts include unacknowledged messages.
+            long held = link == null || migration.isBack() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
+            rows.add(with(link == null ? withoutLink(image, each) : link, each, held));
+        }
+        links.values().forEach(each -> rows.add(with(each, absent(each, error), 0)));
+        rows.sort(Comparator.comparing(MovingQueue::vhost).thenComparing(MovingQueue::name));
+        return rows;
     }
 
-    private static MovingQueue with(MovingQueue link, Left left) {
-        Long messages = left.messages();
+    private static Left absent(MovingQueue link, @Nullable String error) {
+        return new Left(link.vhost(), link.name(), error == null ? Long.valueOf(0) : null, 0, null);
+    }
+
+    private static MovingQueue withoutLink(ClusterImage image, Left queue) {
+        if (QueueKind.of(queue.name()) == QueueKind.DELAY) {
+            return idle(queue.vhost(), queue.name(), "waiting", "delayed messages move when they are due");
+        }
+        return image.definitions().queue(QueueName.of(queue.vhost(), queue.name())) == null
+                ? idle(queue.vhost(), queue.name(), "error", "the queue is not in this cluster yet, or cannot move")
+                : idle(queue.vhost(), queue.name(), "starting", "no node that answers runs its bridge");
+    }
+
+    private static MovingQueue idle(String vhost, String name, String state, String reason) {
+        return new MovingQueue(vhost, name, null, null, null, 0, state, reason);
+    }
+
+    private static MovingQueue with(MovingQueue link, Left left, long held) {
+        Long messages = left.messages() == null ? null : Long.valueOf(left.messages() + held);
         Long perSecond = null;
         Long secondsLeft = null;
         if (messages != null && left.perSecond() < 0) {
             perSecond = Math.round(-left.perSecond());
             secondsLeft = (long) Math.ceil(messages / -left.perSecond());
         }
+        String reason = left.doubt() == null ? link.reason() : left.doubt();
         return new MovingQueue(
-                link.vhost(), link.name(), messages, perSecond, secondsLeft, link.moved(), link.state(), link.reason());
-    }
-
-    private static Map<String, Left> leftThere(SourceClusterApi other) throws MigrationException {
-        Map<String, Left> left = new HashMap<>();
-        for (JsonNode each : other.get(QUEUES)) {
-            left.put(
-                    key(each.path("vhost").asString(""), each.path("name").asString("")),
-                    new Left(
-                            each.path("messages").asLong(0),
-                            each.path("messages_details").path("rate").asDouble(0)));
-        }
-        return left;
-    }
-
-    private Map<String, Left> leftHere() {
-        Map<String, Left> left = new HashMap<>();
-        resources.cluster().reports(Set.of(Part.QUEUES), ClusterView.Selection.ALL).stream()
-                .flatMap(report -> Objects.requireNonNullElse(report.queues(), List.<QueueReport>of()).stream())
-                .forEach(each -> {
-                    var rate = each.figures().messagesRate();
-                    left.put(
-                            key(each.vhost(), each.name()),
-                            new Left(each.figures().messages(), rate == null ? 0 : rate.rate()));
-                });
-        return left;
-    }
-
-    /** The links of a migration are clients of the other cluster, too, but do not count. */
-    private static List<RemainingClient> clients(SourceClusterApi other) throws MigrationException {
-        List<RemainingClient> clients = new ArrayList<>();
-        for (JsonNode each : other.get(CONNECTIONS)) {
-            JsonNode properties = each.path("client_properties");
-            String name = properties.path("connection_name").asString("");
-            if (!name.startsWith(MigrationLink.CONNECTION_NAME)) {
-                clients.add(new RemainingClient(
-                        name.isEmpty() ? properties.path("product").asString("") : name,
-                        each.path("peer_host").asString("") + ":"
-                                + each.path("peer_port").asString(""),
-                        each.path("user").asString(""),
-                        each.path("vhost").asString(""),
-                        each.path("protocol").asString("")));
-            }
-        }
-        return clients;
+                link.vhost(), link.name(), messages, perSecond, secondsLeft, link.moved(), link.state(), reason);
     }
 }

@@ -174,8 +174,8 @@ final class MemoryQueue implements QueueHandle {
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand() {
-        return ask(leader::demand);
+    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
+        return ask(() -> leader.demand(whenConsumersLeave));
     }
 
     @Override

@@ -83,7 +83,7 @@ final class StoredQueue implements QueueHandle {
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand() {
+    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
         return CompletableFuture.completedFuture(new QueueDemand(ready, consumers, false));
     }
 

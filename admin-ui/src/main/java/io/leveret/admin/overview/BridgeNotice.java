@@ -1,0 +1,31 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.BridgeSummary;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The line of the overview for shovels, federation links or migration bridges that move nothing. */
+public record BridgeNotice(String text, String link) {
+    static List<BridgeNotice> all(List<BridgeSummary> kinds) {
+        return kinds.stream()
+                .filter(each -> each.down() + each.blocked() > 0)
+                .map(each -> switch (each.kind()) {
+                    case "federation" -> of(each, "federation link", "/federation");
+                    case "migration" -> of(each, "migration bridge", "/migration");
+                    default -> of(each, "shovel", "/shovels");
+                })
+                .toList();
+    }
+
+    private static BridgeNotice of(BridgeSummary summary, String noun, String link) {
+        List<String> parts = new ArrayList<>();
+        if (summary.down() > 0) {
+            parts.add(Formats.number(summary.down()) + " down");
+        }
+        if (summary.blocked() > 0) {
+            parts.add(Formats.number(summary.blocked()) + " blocked");
+        }
+        return new BridgeNotice(Formats.count(summary.total(), noun) + ": " + String.join(", ", parts) + ".", link);
+    }
+}

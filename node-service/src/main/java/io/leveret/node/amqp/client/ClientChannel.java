@@ -1,0 +1,233 @@
+package io.leveret.node.amqp.client;
+
+import io.leveret.node.amqp.wire.BasicMethod;
+import io.leveret.node.amqp.wire.ChannelMethod;
+import io.leveret.node.amqp.wire.FrameEncoder;
+import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.amqp.wire.ReplyCode;
+import io.leveret.node.broker.message.FieldTableException;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.runtime.Interruption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** A channel to another broker. Any thread. */
+public final class ClientChannel implements AutoCloseable {
+    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(60);
+    private static final Duration CLOSED_WITHIN = Duration.ofSeconds(10);
+
+    /** The class id, the weight and the body size. */
+    private static final int BEFORE_PROPERTIES = 12;
+
+    /** Hears what the broker sends unasked, on the thread that reads for all channels. It must not block. */
+    public interface Listener {
+        Listener NONE = new Listener() {};
+
+        default void delivered(long tag, Message message, boolean isRedelivered) {}
+
+        /** A delivery that this node cannot take. It stays unacknowledged. */
+        default void skipped(long tag, String reason) {}
+
+        /** A basic.ack, basic.nack, basic.return or basic.cancel. */
+        default void told(Method method) {}
+
+        /** The broker accepts no publishes now (true), or accepts them again. */
+        default void blocked(boolean isBlocked) {}
+
+        /** Not called after {@link ClientChannel#close}. Any thread. */
+        default void ended(ClientException reason) {}
+    }
+
+    private final ClientConnection connection;
+    private final int number;
+    private final Listener listener;
+    private final IncomingContent content;
+    /** The broker answers in the order of the requests. Guarded by this, like {@link #failure}. */
+    private final Queue<CompletableFuture<Method>> asked = new ArrayDeque<>();
+
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private @Nullable ClientException failure;
+
+    ClientChannel(ClientConnection connection, int number, Listener listener, int messageBytesMax) {
+        this.connection = connection;
+        this.number = number;
+        this.listener = listener;
+        this.content = new IncomingContent(listener, messageBytesMax);
+    }
+
+    public ClientConnection connection() {
+        return connection;
+    }
+
+    IncomingContent content() {
+        return content;
+    }
+
+    public synchronized boolean isOpen() {
+        return failure == null;
+    }
+
+    /** Sends a request without blocking. The stage fails with a {@link ClientException}. */
+    public synchronized CompletableFuture<Method> ask(Method request) {
+        if (failure != null) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        try {
+            later(request);
+        } catch (FieldTableException | IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(new ClientException(String.valueOf(e.getMessage())));
+        }
+        CompletableFuture<Method> answer = new CompletableFuture<>();
+        asked.add(answer);
+        return answer;
+    }
+
+    /** Sends a request, and waits for its answer. */
+    public Method call(Method request) throws ClientException {
+        return answer(ask(request));
+    }
+
+    /** Waits for the result of {@link #ask}. The channel is closed if there is none. */
+    public Method answer(CompletableFuture<Method> request) throws ClientException {
+        try {
+            return await(request, ANSWERED_WITHIN);
+        } catch (ClientException e) {
+            if (!request.isDone()) {
+                beginClose();
+            }
+            throw e;
+        }
+    }
+
+    static <T> T await(CompletableFuture<T> result, Duration within) throws ClientException {
+        try {
+            return result.get(within.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof ClientException known ? known : new ClientException(e.toString());
+        } catch (TimeoutException e) {
+            throw new ClientException("the other broker gave no answer within " + within.toSeconds() + " seconds");
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw new ClientException("this node is stopping");
+        }
+    }
+
+    private void later(Method method) {
+        byte[] frame = FrameSocket.frame(number, method);
+        connection.writeLater(socket -> socket.write(frame));
+    }
+
+    public synchronized void acknowledge(long tag, boolean isMultiple) {
+        if (failure == null) {
+            later(new BasicMethod.Ack(tag, isMultiple));
+        }
+    }
+
+    /** The largest properties that fit into a frame of this connection. */
+    public int propertyBytesMax() {
+        return FrameEncoder.payloadBytesMax(connection.frameMax()) - BEFORE_PROPERTIES;
+    }
+
+    /** Publishes as mandatory. Blocks while the broker does not read. Does nothing on a closed channel. */
+    public void publish(Message message) {
+        Method method = new BasicMethod.Publish(message.exchange(), message.routingKey(), true, false);
+        connection.write(socket -> {
+            // Under the socket's lock, so that no content follows the close-ok of this channel.
+            synchronized (socket) {
+                if (isOpen()) {
+                    socket.write(number, method, message, connection.frameMax());
+                }
+            }
+        });
+    }
+
+    void blocked(boolean isBlocked) {
+        listener.blocked(isBlocked);
+    }
+
+    void onMethod(Method method) {
+        if (method instanceof ChannelMethod.Close close) {
+            closedByBroker(new ClientException(close.replyText(), close.replyCode()));
+        } else if (method instanceof ChannelMethod.CloseOk) {
+            connection.forget(number, this);
+            closed.complete(true);
+        } else if (isOpen()) {
+            onOpenChannel(method);
+        }
+    }
+
+    private void closedByBroker(ClientException reason) {
+        boolean wasOpen;
+        synchronized (this) {
+            later(new ChannelMethod.CloseOk());
+            wasOpen = fail(reason);
+        }
+        // If both sides close at once, the broker's close-ok is still to come.
+        if (wasOpen) {
+            connection.forget(number, this);
+            closed.complete(true);
+            listener.ended(reason);
+        }
+    }
+
+    private void onOpenChannel(Method method) {
+        if (method instanceof BasicMethod.Deliver delivery) {
+            content.expect(delivery);
+        } else if (method instanceof ChannelMethod.Flow flow) {
+            later(new ChannelMethod.FlowOk(flow.isActive()));
+            listener.blocked(!flow.isActive());
+        } else if (method instanceof BasicMethod.Ack
+                || method instanceof BasicMethod.Nack
+                || method instanceof BasicMethod.Return
+                || method instanceof BasicMethod.Cancel) {
+            listener.told(method);
+        } else {
+            CompletableFuture<Method> answer;
+            synchronized (this) {
+                answer = asked.poll();
+            }
+            if (answer != null) {
+                answer.complete(method);
+            }
+        }
+    }
+
+    /** @return whether the channel was open until now */
+    private synchronized boolean fail(ClientException reason) {
+        if (failure != null) {
+            return false;
+        }
+        failure = reason;
+        asked.forEach(each -> each.completeExceptionally(reason));
+        asked.clear();
+        return true;
+    }
+
+    /** The connection has ended. */
+    void end(ClientException reason) {
+        closed.complete(true);
+        if (fail(reason)) {
+            listener.ended(reason);
+        }
+    }
+
+    private synchronized void beginClose() {
+        if (fail(new ClientException("the channel is closed"))) {
+            later(new ChannelMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0));
+        }
+    }
+
+    /** Waits until the broker has requeued the unacknowledged messages, but not for long. */
+    @Override
+    public void close() {
+        beginClose();
+        closed.completeOnTimeout(false, CLOSED_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+}

@@ -1,0 +1,152 @@
+package io.leveret.node.control.migration;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.view.MigrationView;
+import io.leveret.node.broker.definitions.Migration;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.resource.Resources;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.Pause;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proves that the cluster that is left is empty. A broker does not count the messages that a bridge holds, so the last
+ * count is taken while all bridges are closed. One thread, which it blocks.
+ */
+final class MigrationProof {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationProof.class);
+    private static final String SUSPENSION = "node/migration/suspension";
+    private static final String FOLLOW = "node/migration/follow";
+    /** The bridges start again by themselves if the node that asked has failed. */
+    private static final Duration SUSPENDED_MAX = Duration.ofMinutes(2);
+
+    private static final long CLOSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
+    private static final long PAUSE_MILLIS = 100;
+    /** The other broker lists a closed connection for a moment. */
+    private static final int COUNTS_MAX = 3;
+
+    private final Resources resources;
+    private final MigrationStatus status;
+    private final NodeClock clock;
+
+    MigrationProof(Resources resources, MigrationStatus status, NodeClock clock) {
+        this.resources = resources;
+        this.status = status;
+        this.clock = clock;
+    }
+
+    void addTo(Routes routes) {
+        routes.add("PUT", SUSPENSION, request -> suspend())
+                .add("DELETE", SUSPENSION, request -> resume())
+                .add("POST", FOLLOW, request -> follow());
+    }
+
+    private Answer follow() {
+        return Answer.of(resources.scope().bridges().migrationRounds().runNow());
+    }
+
+    private Answer suspend() {
+        resources.scope().bridges().suspendMigration(SUSPENDED_MAX);
+        long begin = clock.nanoTime();
+        do {
+            pause(PAUSE_MILLIS);
+            if (clock.nanoTime() - begin > CLOSED_NANOS_MAX) {
+                throw unfinished("the bridges on " + resources.scope().store().localNode() + " do not close");
+            }
+        } while (!status.links().isEmpty());
+        return Answer.done();
+    }
+
+    private Answer resume() {
+        resources.scope().bridges().suspendMigration(Duration.ZERO);
+        return Answer.done();
+    }
+
+    private static void pause(long millis) {
+        try {
+            Pause.millis(millis);
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw ControlRefusal.unavailable("this node is stopping");
+        }
+    }
+
+    /** Why the cluster that is left cannot be stopped; null if this view shows no reason. */
+    static @Nullable String objection(MigrationView view, boolean isIgnoringClients) {
+        return view.error() != null
+                ? "whether anything is left is unknown: " + view.error()
+                : Remainder.objection(
+                        view.queues(), isIgnoringClients ? 0 : view.clients().size());
+    }
+
+    /**
+     * Runs the end if nothing is left, and refuses otherwise.
+     *
+     * @param end gets the last view
+     */
+    Answer whenEmpty(Migration migration, boolean isIgnoringClients, Function<MigrationView, Answer> end) {
+        // While messages are left the bridges stay open, because a requeue counts against a delivery limit.
+        refuseFor(objection(status.view(migration, false), isIgnoringClients));
+        List<NodeName> others = status.otherNodes();
+        follow();
+        others.forEach(each -> tell(each, "POST", FOLLOW));
+        long begin = clock.nanoTime();
+        try {
+            suspend();
+            others.forEach(each -> tell(each, "PUT", SUSPENSION));
+            MigrationView view = status.view(migration, true);
+            for (int count = 1; count < COUNTS_MAX && objection(view, isIgnoringClients) != null; count++) {
+                pause(count * 5 * PAUSE_MILLIS);
+                view = status.view(migration, true);
+            }
+            refuseFor(objection(view, isIgnoringClients));
+            if (clock.nanoTime() - begin > SUSPENDED_MAX.toNanos()) {
+                throw unfinished("counting took longer than " + SUSPENDED_MAX.toSeconds() + " seconds");
+            }
+            return end.apply(view);
+        } finally {
+            resume();
+            others.forEach(this::resume);
+        }
+    }
+
+    private void resume(NodeName node) {
+        try {
+            tell(node, "DELETE", SUSPENSION);
+        } catch (ControlRefusal e) {
+            LOG.warn(
+                    "the bridges on {} start again within {} seconds: {}", node, SUSPENDED_MAX.toSeconds(), e.reason());
+        }
+    }
+
+    private void tell(NodeName node, String method, String route) {
+        int answer = resources
+                .cluster()
+                .forward(node, method, "/" + route, new byte[0])
+                .status();
+        if (answer >= 300) {
+            throw unfinished(
+                    answer == 404 ? "node " + node + " runs an older release" : "node " + node + " answers " + answer);
+        }
+    }
+
+    private static void refuseFor(@Nullable String objection) {
+        if (objection != null) {
+            throw unfinished(objection);
+        }
+    }
+
+    private static ControlRefusal unfinished(String reason) {
+        return ControlRefusal.badRequest(
+                "the migration is not finished: " + reason + ". See 'leveretctl migrate status'");
+    }
+}

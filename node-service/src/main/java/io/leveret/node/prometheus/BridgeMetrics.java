@@ -1,0 +1,50 @@
+package io.leveret.node.prometheus;
+
+import io.leveret.model.view.BridgeSummary;
+import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.Bridges;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
+
+/** The shovels, federation links and migration bridges that this node runs. Any thread. */
+record BridgeMetrics(Bridges bridges) {
+    void write(Selection selection, Exposition out) {
+        out.general()
+                .labelled(bridges.summaries(), each -> Labels.of("kind", each.kind()))
+                .gauge("leveret_bridges", "Shovels, federation links and migration bridges here", BridgeSummary::total)
+                .gauge("leveret_bridges_down", "Bridges whose last attempt has failed", BridgeSummary::down)
+                .gauge("leveret_bridges_blocked", "Bridges whose target accepts no messages", BridgeSummary::blocked);
+        out.general()
+                .gauge(
+                        "leveret_cluster_bridges_invalid",
+                        "Definitions of bridges that cannot run anywhere",
+                        bridges.unplanned().size());
+        List<Bridges.Running> selected = bridges.here().stream()
+                .filter(each -> selection.hasVhost(each.plan().label().vhost().value()))
+                .toList();
+        out.family(Family.BRIDGE_METRICS)
+                .objects(selected, each -> labels(each.plan().label()))
+                .gauge(
+                        "leveret_bridge_down",
+                        "1 if the last attempt has failed",
+                        each -> each.progress().isDown() ? 1 : 0)
+                .gauge("leveret_bridge_messages_held", "Messages taken and not yet confirmed", Bridges.Running::held)
+                .counter(
+                        "leveret_bridge_messages_moved_total",
+                        "Messages that the target has accepted",
+                        each -> each.progress().moved(),
+                        bridges.moved());
+    }
+
+    private static Labels labels(BridgePlan.Label label) {
+        return Labels.of(
+                "kind",
+                label.kind().word(),
+                "vhost",
+                label.vhost().value(),
+                "name",
+                label.name(),
+                "upstream",
+                label.upstream());
+    }
+}

@@ -1,0 +1,60 @@
+package io.leveret.node.tls;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+
+/** Lets {@link HttpsURLConnection} use a {@link ClientTls}. It connects a plain socket itself, and passes that here. */
+final class LayeredSockets extends SSLSocketFactory {
+    private final ClientTls tls;
+
+    LayeredSockets(ClientTls tls) {
+        this.tls = tls;
+    }
+
+    @Override
+    public Socket createSocket(Socket plain, String host, int port, boolean isClosedWithIt) throws IOException {
+        return tls.connect(plain, host, port);
+    }
+
+    @Override
+    public Socket createSocket() {
+        return new Socket();
+    }
+
+    @Override
+    public Socket createSocket(String host, int port) throws IOException {
+        throw unconnected();
+    }
+
+    @Override
+    public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
+        throw unconnected();
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port) throws IOException {
+        throw unconnected();
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
+        throw unconnected();
+    }
+
+    private static IOException unconnected() {
+        return new IOException("TLS is only added to a connected socket");
+    }
+
+    @Override
+    public String[] getDefaultCipherSuites() {
+        return new String[0];
+    }
+
+    @Override
+    public String[] getSupportedCipherSuites() {
+        return new String[0];
+    }
+}

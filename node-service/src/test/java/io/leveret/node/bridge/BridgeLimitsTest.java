@@ -1,0 +1,264 @@
+package io.leveret.node.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultConsumer;
+import io.leveret.model.QueueName;
+import io.leveret.node.ControlFixture;
+import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.broker.queue.QueueHandle;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Bridges of a real node whose other end refuses or limits something. The other broker is the same node, by a socket. */
+@Timeout(120)
+class BridgeLimitsTest {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
+    private static final Map<String, Object> SMALL = Map.of("x-max-length", 5, "x-overflow", "reject-publish");
+
+    @AutoClose
+    private static ControlFixture node;
+
+    private String vhost;
+
+    @AutoClose
+    private Connection connection;
+
+    private Channel channel;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        node = new ControlFixture(folder, Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MESSAGE_BYTES_MAX)));
+    }
+
+    @BeforeEach
+    void connect() throws Exception {
+        vhost = UUID.randomUUID().toString();
+        ControlFixture.expect(201, node.ask("PUT", "/vhosts/" + vhost, "{}"));
+        put("/permissions/" + vhost + "/guest", Map.of("configure", ".*", "write", ".*", "read", ".*"));
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(remote());
+        connection = factory.newConnection();
+        channel = connection.createChannel();
+        channel.confirmSelect();
+    }
+
+    @AfterEach
+    void endBridges() {
+        for (String each : List.of("shovel", "federation-upstream")) {
+            node.ask("DELETE", "/parameters/" + each + "/" + vhost + "/s", "");
+        }
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofSeconds(60));
+    }
+
+    private String remote() {
+        return "amqp://guest:guest@127.0.0.1:" + node.amqpPort + "/" + vhost;
+    }
+
+    private String uri(String place) {
+        return place.equals("here") ? "amqp:///" + vhost : remote();
+    }
+
+    private static void put(String path, Object body) {
+        Reply reply = node.ask("PUT", path, JSON.writeValueAsString(body));
+        assertThat(reply.status()).as(reply.body()).isIn(201, 204);
+    }
+
+    private void shovel(String source, String target, Map<String, Object> more) {
+        Map<String, Object> value =
+                new HashMap<>(Map.of("src-uri", source, "src-queue", "from", "dest-uri", target, "reconnect-delay", 1));
+        value.putAll(more);
+        put("/parameters/shovel/" + vhost + "/s", Map.of("value", value));
+    }
+
+    private JsonNode status() {
+        return JSON.readTree(node.get("/shovels/" + vhost).body()).path(0);
+    }
+
+    private void awaitBlocked(String reason) {
+        soon().untilAsserted(() -> {
+            JsonNode status = status();
+            assertThat(status.path("blocked_status").asString(""))
+                    .as("%s", status)
+                    .isEqualTo("blocked");
+            assertThat(status.path("reason").asString("")).contains(reason);
+        });
+    }
+
+    private void queue(String name, Map<String, Object> arguments, int messages) throws Exception {
+        channel.queueDeclare(name, true, false, false, arguments);
+        for (int i = 0; i < messages; i++) {
+            channel.basicPublish("", name, null, new byte[] {(byte) i});
+        }
+        channel.waitForConfirmsOrDie(30_000);
+    }
+
+    private List<Integer> take(String queue, int count) {
+        List<Integer> numbers = new ArrayList<>();
+        soon().pollInterval(Duration.ofMillis(20)).until(() -> {
+            for (var each = channel.basicGet(queue, true); each != null; each = channel.basicGet(queue, true)) {
+                numbers.add((int) each.getBody()[0]);
+            }
+            return numbers.size() >= count;
+        });
+        return numbers;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"here, here", "here, remote", "remote, here"})
+    void aFullQueueCostsTheSourceNoDelivery(String source, String target) throws Exception {
+        queue("from", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0), 20);
+        queue("to", SMALL, 0);
+        shovel(uri(source), uri(target), Map.of("dest-queue", "to"));
+
+        awaitBlocked("is full");
+        assertThat(node.get("/bridges").body()).contains("\"kind\":\"shovel\",\"total\":1,\"down\":0,\"blocked\":1");
+
+        assertThat(take("to", 20))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 20).boxed().toList());
+        soon().until(() -> !status().has("reason"));
+    }
+
+    @Test
+    void aRetryGoesOnlyToTheQueueThatRefused() throws Exception {
+        queue("from", Map.of(), 8);
+        for (String each : List.of("small", "large")) {
+            queue(each, each.equals("small") ? SMALL : Map.of(), 0);
+            channel.queueBind(each, "amq.fanout", "");
+        }
+        shovel(remote(), uri("here"), Map.of("dest-exchange", "amq.fanout"));
+        awaitBlocked("queue 'small' is full");
+
+        assertThat(take("small", 8)).hasSize(8);
+        assertThat(channel.messageCount("large")).isEqualTo(8);
+    }
+
+    @Test
+    void aChannelThatTheTargetClosesCostsTheSourceNoDelivery() throws Exception {
+        queue("from", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0), 3);
+        queue("to", Map.of(), 0);
+        put("/permissions/" + vhost + "/guest", Map.of("configure", ".*", "write", "", "read", ".*"));
+        shovel(uri("here"), remote(), Map.of("dest-queue", "to"));
+        awaitBlocked("ACCESS_REFUSED");
+
+        put("/permissions/" + vhost + "/guest", Map.of("configure", ".*", "write", ".*", "read", ".*"));
+
+        assertThat(take("to", 3)).containsExactly(0, 1, 2);
+    }
+
+    /** The listener of the fixture has the default limit, so it stands for a broker that allows more. */
+    @Test
+    void aMessageBeyondTheSizeLimitStaysAtItsSourceWithThoseAfterIt() throws Exception {
+        queue("from", Map.of(), 1);
+        channel.basicPublish("", "from", null, new byte[MESSAGE_BYTES_MAX]);
+        channel.basicPublish("", "from", null, new byte[MESSAGE_BYTES_MAX + 1]);
+        queue("from", Map.of(), 1);
+        shovel(remote() + "?frame_max=4096", remote() + "?frame_max=4096", Map.of("dest-queue", "to"));
+
+        awaitBlocked("max_message_size here is " + MESSAGE_BYTES_MAX);
+        soon().until(() -> status().path("messages_moved").asInt() == 2);
+
+        endBridges();
+        soon().until(() -> channel.messageCount("from") == 2);
+        assertThat(channel.messageCount("to")).isEqualTo(2);
+    }
+
+    @Test
+    void aPredeclaredQueueIsAwaitedAndNotDeclared() throws Exception {
+        shovel(remote(), uri("here"), Map.of("dest-queue", "to", "src-predeclared", true, "dest-predeclared", false));
+        soon().until(() -> status().path("reason").asString("").contains("predeclared queue 'from' does not exist"));
+        assertThat(node.get("/bridges").body()).contains("\"kind\":\"shovel\",\"total\":1,\"down\":1");
+
+        queue("from", Map.of(), 1);
+
+        assertThat(take("to", 1)).containsExactly(0);
+    }
+
+    private void federate(Map<String, Object> upstream, String pattern, String kind) {
+        put("/parameters/federation-upstream/" + vhost + "/s", Map.of("value", upstream));
+        put(
+                "/policies/" + vhost + "/f",
+                Map.of("pattern", pattern, "apply-to", kind, "definition", Map.of("federation-upstream", "s")));
+    }
+
+    private JsonNode links() {
+        return JSON.readTree(node.get("/federation-links/" + vhost).body());
+    }
+
+    @Test
+    void linksOpenMoreConnectionsWhenChannelsRunOut() throws Exception {
+        for (int i = 0; i < 12; i++) {
+            queue("down" + i, Map.of(), 0);
+        }
+        federate(Map.of("uri", remote() + "?channel_max=8", "queue", "up", "reconnect-delay", 0), "^down", "queues");
+
+        soon().untilAsserted(() -> assertThat(links().findValuesAsString("status"))
+                .as("%s", links())
+                .hasSize(12)
+                .containsOnly("running"));
+    }
+
+    @Test
+    void anUpstreamWithoutAVhostMeansItsOwnAndMayBufferInAQuorumQueue() throws Exception {
+        channel.exchangeDeclare("up", "fanout", true);
+        channel.exchangeDeclare("down", "fanout", true);
+        queue("to", Map.of(), 0);
+        channel.queueBind("to", "down", "");
+        federate(
+                Map.of("uri", "amqp://127.0.0.1:" + node.amqpPort, "exchange", "up", "queue-type", "quorum"),
+                "^down",
+                "exchanges");
+        soon().until(() -> links().findValuesAsString("status").contains("running"));
+
+        channel.basicPublish("up", "", null, new byte[] {7});
+
+        assertThat(take("to", 1)).containsExactly(7);
+        assertThat(node.get("/queues/" + vhost).body()).contains("\"type\":\"quorum\"");
+    }
+
+    @Test
+    void aQueueTellsItsLinkAtOnceThatTheLastConsumerHasLeft() throws Exception {
+        queue("down", Map.of(), 0);
+        String first = channel.basicConsume("down", new DefaultConsumer(channel));
+        String last = channel.basicConsume("down", new DefaultConsumer(channel));
+        channel.basicConsume("down", false, Map.of("x-priority", -1), new DefaultConsumer(channel));
+        AtomicInteger told = new AtomicInteger();
+        QueueHandle queue = node.scope().queues().find(QueueName.of(vhost, "down"));
+        queue.demand(told::incrementAndGet).toCompletableFuture().get();
+
+        channel.basicCancel(first);
+        assertThat(channel.consumerCount("down")).isEqualTo(2);
+        assertThat(told).hasValue(0);
+        channel.basicCancel(last);
+        assertThat(channel.consumerCount("down")).isEqualTo(1);
+        assertThat(told).hasValue(1);
+    }
+}
