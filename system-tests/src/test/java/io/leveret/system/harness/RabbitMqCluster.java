@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,15 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of RabbitMQ 3.10 nodes, each on a machine of its own in the lab, or one node on this machine. A node without a
- * majority pauses. All else that matters to mirrored queues is as by default. It needs Debian's rabbitmq-server.
+ * A cluster of RabbitMQ nodes, each on a machine of its own in the lab, or all on this machine. A node without a
+ * majority pauses. All else that matters to mirrored queues is as by default. The lab has Debian's rabbitmq-server; this
+ * machine has the release from the script {@code install-rabbitmq}, if that has run.
  */
 public final class RabbitMqCluster extends BrokerCluster {
     public static final String SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
-    private static final Ports USUAL = new Ports(5672, 15672, 4369, 25672);
+    private static final Ports USUAL = new Ports(5672, 15672, 4369, 25672, 5671, 15671);
+    private static final String VERSION = "rabbitmq.version";
     private static final Duration USABLE_WITHIN = Duration.ofSeconds(300);
 
     /** Another node answers when one does not. */
@@ -29,26 +32,43 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     private final @Nullable Lab lab;
     private final int count;
-    private final Ports ports;
+    private final List<Ports> ports;
+    private final String settings;
+    /** The folder of a conda-forge environment; null for Debian's programs. */
+    private final @Nullable Path home;
 
-    private record Ports(int amqp, int http, int epmd, int distribution) {}
+    private record Ports(int amqp, int http, int epmd, int distribution, int amqps, int https) {}
 
-    private RabbitMqCluster(@Nullable Lab lab, int count, Ports ports) throws IOException {
+    private RabbitMqCluster(@Nullable Lab lab, List<Ports> ports, String settings) throws IOException {
         super("rabbitmq");
         this.lab = lab;
-        this.count = count;
+        this.count = ports.size();
         this.ports = ports;
+        this.settings = settings;
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+        Path installed = Path.of(cache, "leveret/rabbitmq", System.getProperty(VERSION, "3.13.7"));
+        boolean isWanted = System.getProperty(VERSION) != null || Files.exists(installed.resolve("installed"));
+        this.home = lab == null && isWanted ? installed : null;
     }
 
     /** Starts one node on free ports of this machine, and waits until it is usable. */
     public static RabbitMqCluster startHere() throws IOException, InterruptedException {
-        int[] free = FreePorts.find(4);
-        return start(new RabbitMqCluster(null, 1, new Ports(free[0], free[1], free[2], free[3])));
+        return startHere(1, "");
+    }
+
+    /** @param settings lines for rabbitmq.conf, in which AMQPS_PORT and HTTPS_PORT stand for free ports of each node */
+    public static RabbitMqCluster startHere(int count, String settings) throws IOException, InterruptedException {
+        List<Ports> ports = new ArrayList<>();
+        int[] free = FreePorts.find(1 + 5 * count);
+        for (int at = 1; at < free.length; at += 5) {
+            ports.add(new Ports(free[at], free[at + 1], free[0], free[at + 2], free[at + 3], free[at + 4]));
+        }
+        return start(new RabbitMqCluster(null, ports, settings));
     }
 
     /** Starts the nodes, and waits until all are usable. */
     public static RabbitMqCluster start(Lab lab, int count) throws IOException, InterruptedException {
-        return start(new RabbitMqCluster(lab, count, USUAL));
+        return start(new RabbitMqCluster(lab, Collections.nCopies(count, USUAL), ""));
     }
 
     private static RabbitMqCluster start(RabbitMqCluster cluster) throws IOException, InterruptedException {
@@ -61,7 +81,10 @@ public final class RabbitMqCluster extends BrokerCluster {
                 if (cluster.lab != null) {
                     cluster.lab.mountDisk(cluster.data(node));
                 }
-                cluster.run("epmd" + node, cluster.on(node, "epmd"), cluster.epmd());
+                if (cluster.lab != null || node == 1) {
+                    String epmd = cluster.home == null ? "epmd" : cluster.home + "/bin/epmd";
+                    cluster.run("epmd" + node, cluster.on(node, epmd), cluster.epmd());
+                }
                 cluster.launch(node);
                 cluster.awaitUsable(node);
             }
@@ -77,8 +100,18 @@ public final class RabbitMqCluster extends BrokerCluster {
     private void configure() throws IOException {
         Files.writeString(
                 folder().resolve("enabled_plugins"),
-                "[rabbitmq_management, rabbitmq_shovel_management, rabbitmq_federation_management].\n");
-        Files.writeString(folder().resolve("rabbitmq.conf"), """
+                "[rabbitmq_management, rabbitmq_shovel_management, rabbitmq_federation_management, rabbitmq_auth_mechanism_ssl].\n");
+        for (int node = 1; node <= count; node++) {
+            configure(node, ports.get(node - 1));
+        }
+        Path cookie = Files.writeString(folder().resolve(".erlang.cookie"), "leveret");
+        Files.setPosixFilePermissions(cookie, PosixFilePermissions.fromString("r--------"));
+    }
+
+    private void configure(int node, Ports own) throws IOException {
+        String more = settings.replace("AMQPS_PORT", "" + own.amqps()).replace("HTTPS_PORT", "" + own.https());
+        Files.writeString(
+                folder().resolve("rabbit" + node + ".conf"), """
                 cluster_formation.peer_discovery_backend = classic_config
                 cluster_formation.classic_config.nodes.1 = %s
                 cluster_partition_handling = pause_minority
@@ -88,9 +121,7 @@ public final class RabbitMqCluster extends BrokerCluster {
                 collect_statistics_interval = 1000
                 listeners.tcp.default = %d
                 management.tcp.port = %d
-                """.formatted(nodeName(1), ports.amqp(), ports.http()));
-        Path cookie = Files.writeString(folder().resolve(".erlang.cookie"), "leveret");
-        Files.setPosixFilePermissions(cookie, PosixFilePermissions.fromString("r--------"));
+                """.formatted(nodeName(1), own.amqp(), own.http()) + more);
     }
 
     private List<String> on(int node, String program) {
@@ -101,7 +132,7 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** Where Erlang's port mapper listens. Each cluster has its own, so that it disturbs no other. */
     private Map<String, String> epmd() {
-        return Map.of("ERL_EPMD_PORT", String.valueOf(ports.epmd()));
+        return Map.of("ERL_EPMD_PORT", String.valueOf(ports.get(0).epmd()));
     }
 
     @Override
@@ -111,7 +142,15 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     @Override
     public int amqpPort(int node) {
-        return ports.amqp();
+        return ports.get(node - 1).amqp();
+    }
+
+    public int amqpsPort(int node) {
+        return ports.get(node - 1).amqps();
+    }
+
+    public int httpsPort(int node) {
+        return ports.get(node - 1).https();
     }
 
     @Override
@@ -122,11 +161,15 @@ public final class RabbitMqCluster extends BrokerCluster {
     @Override
     public void launch(int node) throws IOException {
         Map<String, String> environment = new HashMap<>(epmd());
-        environment.put("RABBITMQ_DIST_PORT", String.valueOf(ports.distribution()));
+        environment.put("RABBITMQ_DIST_PORT", String.valueOf(ports.get(node - 1).distribution()));
+        if (home != null) {
+            environment.put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
+        }
         environment.put("HOME", folder().toString());
         environment.put("RABBITMQ_NODENAME", nodeName(node));
         environment.put("RABBITMQ_USE_LONGNAME", "true");
-        environment.put("RABBITMQ_CONFIG_FILE", folder().resolve("rabbitmq").toString());
+        environment.put(
+                "RABBITMQ_CONFIG_FILE", folder().resolve("rabbit" + node).toString());
         environment.put(
                 "RABBITMQ_ENABLED_PLUGINS_FILE",
                 folder().resolve("enabled_plugins").toString());
@@ -138,7 +181,7 @@ public final class RabbitMqCluster extends BrokerCluster {
         // Beside a busy test Erlang needs minutes to start, unless it has its own session, and so its own share of the
         // CPU.
         List<String> command = on(node, "setsid");
-        command.add(SERVER);
+        command.add(home == null ? SERVER : home + "/lib/rabbitmq/sbin/rabbitmq-server");
         run("rabbit" + node, command, environment);
     }
 
@@ -161,7 +204,7 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** The HTTP API of the first node, with user and password. */
     public String apiUrl() {
-        return "http://guest:guest@" + host(1) + ":" + ports.http();
+        return "http://guest:guest@" + host(1) + ":" + ports.get(0).http();
     }
 
     @Override
@@ -169,7 +212,11 @@ public final class RabbitMqCluster extends BrokerCluster {
         IOException failure = new IOException("no node");
         for (int node = 1; node <= count; node++) {
             try {
-                return request("http://" + host(node) + ":" + ports.http() + path, method, body, ANSWERED_WITHIN);
+                return request(
+                        "http://" + host(node) + ":" + ports.get(node - 1).http() + path,
+                        method,
+                        body,
+                        ANSWERED_WITHIN);
             } catch (IOException e) {
                 failure = e;
             }
