@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientException;
 import io.leveret.node.amqp.wire.BasicMethod;
@@ -53,7 +54,7 @@ public final class RemoteQueues implements AutoCloseable {
 
     private ClientChannel channel() throws ClientException {
         if (channel == null || !channel.isOpen()) {
-            channel = lease.connection().openChannel(ClientChannel.Listener.NONE);
+            channel = lease.connection().openChannel(ChannelListener.NONE);
         }
         return channel;
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientException;
 import io.leveret.node.amqp.wire.BasicMethod;
@@ -99,7 +100,7 @@ final class RemoteSource implements Source {
         channel().call(new BasicMethod.Cancel(tag, false));
     }
 
-    private final class Deliveries implements ClientChannel.Listener {
+    private final class Deliveries implements ChannelListener {
         private final Source.Listener hears;
 
         Deliveries(Source.Listener hears) {

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
@@ -64,7 +65,7 @@ final class RemoteTarget implements Target {
     }
 
     /** A channel and its unconfirmed publishes. */
-    private final class Publishes implements ClientChannel.Listener {
+    private final class Publishes implements ChannelListener {
         private final Target.Listener hears;
         private final ClientChannel channel;
         private final boolean isConfirming = plan.ackMode() == AckMode.ON_CONFIRM;
@@ -149,7 +150,7 @@ final class RemoteTarget implements Target {
         // Only a retry reopens the channel, so that later messages do not pass the refused ones.
         if (isRepeated && current.hasEnded()) {
             try {
-                current = new Publishes(current.channel.connection(), current.hears);
+                current = new Publishes(Objects.requireNonNull(lease).connection(), current.hears);
                 publishes = current;
             } catch (ClientException e) {
                 current.hears.ended(e.reason());

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
@@ -42,7 +43,7 @@ final class RemoteTopology implements Topology {
     }
 
     private Method ask(Method request) throws ClientException {
-        try (ClientChannel channel = connection.openChannel(ClientChannel.Listener.NONE)) {
+        try (ClientChannel channel = connection.openChannel(ChannelListener.NONE)) {
             return channel.call(request);
         }
     }

@@ -116,7 +116,7 @@ public record ClientTls(
 
     /** Makes a request use these settings. */
     public void applyTo(HttpsURLConnection request) {
-        request.setSSLSocketFactory(new LayeredSockets(this));
+        request.setSSLSocketFactory(new LayeredSockets(this::connect));
         // The handshake has checked the name, if it is to be checked.
         request.setHostnameVerifier((host, session) -> true);
     }

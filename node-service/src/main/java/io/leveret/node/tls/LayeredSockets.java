@@ -6,11 +6,16 @@ import java.net.Socket;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Lets {@link HttpsURLConnection} use a {@link ClientTls}. It connects a plain socket itself, and passes that here. */
+/** Lets {@link HttpsURLConnection} use a handshake of our own. It connects a plain socket itself, and passes that here. */
 final class LayeredSockets extends SSLSocketFactory {
-    private final ClientTls tls;
+    @FunctionalInterface
+    interface Layer {
+        Socket connect(Socket plain, String host, int port) throws IOException;
+    }
 
-    LayeredSockets(ClientTls tls) {
+    private final Layer tls;
+
+    LayeredSockets(Layer tls) {
         this.tls = tls;
     }
 

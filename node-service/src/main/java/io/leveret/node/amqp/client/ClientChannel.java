@@ -25,28 +25,9 @@ public final class ClientChannel implements AutoCloseable {
     /** The class id, the weight and the body size. */
     private static final int BEFORE_PROPERTIES = 12;
 
-    /** Hears what the broker sends unasked, on the thread that reads for all channels. It must not block. */
-    public interface Listener {
-        Listener NONE = new Listener() {};
-
-        default void delivered(long tag, Message message, boolean isRedelivered) {}
-
-        /** A delivery that this node cannot take. It stays unacknowledged. */
-        default void skipped(long tag, String reason) {}
-
-        /** A basic.ack, basic.nack, basic.return or basic.cancel. */
-        default void told(Method method) {}
-
-        /** The broker accepts no publishes now (true), or accepts them again. */
-        default void blocked(boolean isBlocked) {}
-
-        /** Not called after {@link ClientChannel#close}. Any thread. */
-        default void ended(ClientException reason) {}
-    }
-
-    private final ClientConnection connection;
+    private final ChannelCarrier connection;
     private final int number;
-    private final Listener listener;
+    private final ChannelListener listener;
     private final IncomingContent content;
     /** The broker answers in the order of the requests. Guarded by this, like {@link #failure}. */
     private final Queue<CompletableFuture<Method>> asked = new ArrayDeque<>();
@@ -54,15 +35,11 @@ public final class ClientChannel implements AutoCloseable {
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private @Nullable ClientException failure;
 
-    ClientChannel(ClientConnection connection, int number, Listener listener, int messageBytesMax) {
+    ClientChannel(ChannelCarrier connection, int number, ChannelListener listener, int messageBytesMax) {
         this.connection = connection;
         this.number = number;
         this.listener = listener;
         this.content = new IncomingContent(listener, messageBytesMax);
-    }
-
-    public ClientConnection connection() {
-        return connection;
     }
 
     IncomingContent content() {

@@ -41,6 +41,7 @@ public final class ClientConnection implements AutoCloseable {
     private final BlockingThread writer = new BlockingThread("bridge-writer", this::broken);
     private final Map<Integer, ClientChannel> channels = new ConcurrentHashMap<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
+    private final ChannelCarrier carrier = new Carrier();
     private final AtomicBoolean isBeating = new AtomicBoolean();
 
     private ClientConnection(FrameSocket socket, Handshake.Agreed agreed, int messageBytesMax, NodeClock clock) {
@@ -102,12 +103,12 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /** Blocks. */
-    public ClientChannel openChannel(ClientChannel.Listener listener) throws ClientException {
+    public ClientChannel openChannel(ChannelListener listener) throws ClientException {
         for (int number = 1; number <= agreed.channelMax(); number++) {
             if (channels.containsKey(number)) {
                 continue;
             }
-            ClientChannel channel = new ClientChannel(this, number, listener, messageBytesMax);
+            ClientChannel channel = new ClientChannel(carrier, number, listener, messageBytesMax);
             if (channels.putIfAbsent(number, channel) == null) {
                 if (ended.isDone()) {
                     channel.end(ended.join());
@@ -119,32 +120,30 @@ public final class ClientConnection implements AutoCloseable {
         throw new ClientException("the other broker allows no more than " + agreed.channelMax() + " channels");
     }
 
-    /** Frees the number of a channel that both sides have closed. */
-    void forget(int number, ClientChannel channel) {
-        channels.remove(number, channel);
-    }
-
-    int frameMax() {
-        return agreed.frameMax();
-    }
-
-    @FunctionalInterface
-    interface Write {
-        void to(FrameSocket socket) throws IOException;
-    }
-
-    /** Writes on the calling thread. A failure ends the connection. */
-    void write(Write write) {
-        try {
-            write.to(socket);
-        } catch (IOException e) {
-            end("the connection broke: " + e.getMessage());
+    private final class Carrier implements ChannelCarrier {
+        @Override
+        public void write(Write write) {
+            try {
+                write.to(socket);
+            } catch (IOException e) {
+                end("the connection broke: " + e.getMessage());
+            }
         }
-    }
 
-    /** Writes in the order of the calls, without blocking. */
-    void writeLater(Write write) {
-        writer.execute(() -> write(write));
+        @Override
+        public void writeLater(Write write) {
+            writer.execute(() -> write(write));
+        }
+
+        @Override
+        public int frameMax() {
+            return agreed.frameMax();
+        }
+
+        @Override
+        public void forget(int number, ClientChannel channel) {
+            channels.remove(number, channel);
+        }
     }
 
     private void read() {
@@ -181,7 +180,7 @@ public final class ClientConnection implements AutoCloseable {
 
     private void beat() {
         if (isBeating.compareAndSet(false, true)) {
-            writeLater(open -> {
+            carrier.writeLater(open -> {
                 open.write(FrameSocket.heartbeat());
                 isBeating.set(false);
             });
@@ -195,9 +194,9 @@ public final class ClientConnection implements AutoCloseable {
                 on(number, channel -> channel.onMethod(method));
             } else if (method instanceof ConnectionMethod.Close close) {
                 ClientException reason = new ClientException(close.replyText());
-                writeLater(open -> open.write(FrameSocket.frame(0, new ConnectionMethod.CloseOk())));
+                carrier.writeLater(open -> open.write(FrameSocket.frame(0, new ConnectionMethod.CloseOk())));
                 channels.values().forEach(each -> each.end(reason));
-                writeLater(open -> end(close.replyText()));
+                carrier.writeLater(open -> end(close.replyText()));
             } else if (method instanceof ConnectionMethod.CloseOk) {
                 end("the connection is closed");
             } else if (method instanceof ConnectionMethod.Blocked || method instanceof ConnectionMethod.Unblocked) {
@@ -242,7 +241,7 @@ public final class ClientConnection implements AutoCloseable {
     @Override
     public void close() {
         Method close = new ConnectionMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0);
-        writeLater(open -> open.write(FrameSocket.frame(0, close)));
+        carrier.writeLater(open -> open.write(FrameSocket.frame(0, close)));
         try {
             ClientChannel.await(ended, CLOSED_WITHIN);
         } catch (ClientException e) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingContent {
     private static final int PERSISTENT = 2;
 
-    private final ClientChannel.Listener listener;
+    private final ChannelListener listener;
     private final int bytesMax;
     private BasicMethod.@Nullable Deliver delivery;
     /** Null while content is skipped. */
@@ -21,7 +21,7 @@ final class IncomingContent {
 
     private int filled;
 
-    IncomingContent(ClientChannel.Listener listener, int bytesMax) {
+    IncomingContent(ChannelListener listener, int bytesMax) {
         this.listener = listener;
         this.bytesMax = bytesMax;
     }
