@@ -164,6 +164,11 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 .toList();
     }
 
+    /** Only a migration takes from existing queues. An auto-delete queue would be deleted with the bridge's consumer. */
+    public static boolean isSuspendable(BridgePlan plan) {
+        return plan.from().place() instanceof SourcePlace.Existing queue && !queue.isAutoDelete();
+    }
+
     /** Closes the bridges of a migration on this node for this time, so that their sources requeue what they hold. */
     public void suspendMigration(Duration time) {
         executor.execute(() -> {
@@ -330,7 +335,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private boolean isMine(ClusterImage image, String task, BridgePlan plan) {
         NodeName owner = owner(image, task, plan.companion());
         return owner != null
-                && (suspension == null || plan.label().kind() != BridgePlan.Kind.MIGRATION)
+                && (suspension == null || !isSuspendable(plan))
                 && owner.equals(node.store().localNode())
                 && deputy(image, task, plan) == null
                 && (plan.companion() != null || isMine(image.tasks().get(task)));

@@ -118,12 +118,20 @@ final class LocalTarget implements Target, Publisher {
         Routed routed;
         try {
             Routed again = refused.remove(tag);
-            routed = again != null ? again : destinations(tag, message);
+            // A queue may have been deleted to be declared with more room.
+            routed = again != null && again.queues().stream().noneMatch(QueueHandle::isDeleted)
+                    ? again
+                    : destinations(tag, message);
         } catch (AccessRefusedException e) {
             listener().ended(String.valueOf(e.getMessage()));
             return;
         } catch (BrokerException e) {
-            listener().refused(List.of(tag), String.valueOf(e.getMessage()), true);
+            if (plan.atTarget().steps().isEmpty()) {
+                listener().refused(List.of(tag), String.valueOf(e.getMessage()), true);
+            } else {
+                // The next run declares what is missing.
+                listener().ended(String.valueOf(e.getMessage()));
+            }
             return;
         }
         if (routed.queues().isEmpty()) {

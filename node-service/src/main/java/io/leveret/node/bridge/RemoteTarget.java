@@ -8,6 +8,7 @@ import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ConfirmMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueDemand;
 import java.util.List;
@@ -132,7 +133,11 @@ final class RemoteTarget implements Target {
         @Override
         public synchronized void ended(ClientException reason) {
             closedFor = reason.reason();
-            if (reason.isOfChannel() && !unconfirmed.isEmpty()) {
+            boolean isDeclaredByNextRun =
+                    reason.is(ReplyCode.NOT_FOUND) && !plan.atTarget().steps().isEmpty();
+            if (reason.isOfChannel() && !unconfirmed.isEmpty() && !isDeclaredByNextRun) {
+                // This channel no longer hears when an alarm ends.
+                hears.blocked(false);
                 hears.refused(answered(published, true), reason.reason(), false);
             } else {
                 hears.ended(reason.reason());

@@ -162,6 +162,21 @@ class BridgeLimitsTest {
     }
 
     @Test
+    void heldMessagesAreRoutedAgainWhenTheFullQueueIsReplaced() throws Exception {
+        queue("from", Map.of(), 8);
+        queue("small", SMALL, 0);
+        channel.queueBind("small", "amq.fanout", "");
+        shovel(remote(), uri("here"), Map.of("dest-exchange", "amq.fanout"));
+        awaitBlocked("queue 'small' is full");
+
+        queue("large", Map.of(), 0);
+        channel.queueBind("large", "amq.fanout", "");
+        channel.queueDelete("small");
+
+        assertThat(take("large", 3)).containsExactly(5, 6, 7);
+    }
+
+    @Test
     void aChannelThatTheTargetClosesCostsTheSourceNoDelivery() throws Exception {
         queue("from", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0), 3);
         queue("to", Map.of(), 0);

@@ -121,6 +121,9 @@ class StrictRabbitIT {
         for (int i = 0; i < 2 * CHANNELS_MAX; i++) {
             fill(rabbit, "q" + i, Map.of(), 1);
         }
+        try (Connection connection = connect(rabbit)) {
+            connection.createChannel().queueDeclare("auto-delete", true, false, true, Map.of());
+        }
         assertThat(migrate.run("check", "--from", migrate.api())).contains("has no statistics");
         migrate.start(1);
         assertThat(migrate.row("orders").path("left").asLong()).isEqualTo(80);
@@ -146,6 +149,8 @@ class StrictRabbitIT {
             client.createChannel().basicConsume("later", new DefaultConsumer(null));
             migrate.awaitRefusal("a client may hold unacknowledged messages", "finish", "--ignore-clients");
         }
+
+        awaitLength(rabbit, "auto-delete", 0);
 
         migrate.run("back");
         fill(leveret, "new", Map.of(), 5);

@@ -32,7 +32,7 @@ public final class LaterDefinitions {
             .toList();
 
     private final List<String> kinds;
-    /** The objects of the last round; null before the first, in which all that is missing follows. */
+    /** The objects of the last round; null before the first. */
     private @Nullable Set<JsonNode> seen;
 
     public LaterDefinitions(List<String> kinds) {
@@ -78,14 +78,21 @@ public final class LaterDefinitions {
                     default -> false;
                 };
                 // What a client declares cannot be replaced, but users, permissions and policies can.
-                boolean isNew =
-                        seen == null ? isMissing : !seen.contains(each) && (isMissing || !TOPOLOGY.contains(kind));
+                boolean isNew = seen == null
+                        ? isMissing && isHarmless(kind, each, present)
+                        : !seen.contains(each) && (isMissing || !TOPOLOGY.contains(kind));
                 if ((isNew || (isMissing && isNeeded)) && !isExcluded(kind, each)) {
                     wanted.withArrayProperty(kind).add(each);
                 }
             }
         }
         return wanted;
+    }
+
+    /** Without an earlier round, what is missing may have been deleted. A revoked right must not come back. */
+    private static boolean isHarmless(String kind, JsonNode object, Set<List<Object>> present) {
+        JsonNode vhost = JsonNodeFactory.instance.objectNode().set(NAME, object.path(VHOST));
+        return TOPOLOGY.contains(kind) || (object.has(VHOST) && !present.contains(identity(VHOSTS, vhost)));
     }
 
     /** Ends a round. @param leftOut objects of the file that could not be added; new ones are tried again */

@@ -2,6 +2,7 @@ package io.leveret.node.control.migration;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.view.MigrationView;
+import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
@@ -32,7 +33,7 @@ final class MigrationProof {
     private static final long CLOSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
     private static final long PAUSE_MILLIS = 100;
     /** The other broker lists a closed connection for a moment. */
-    private static final int COUNTS_MAX = 3;
+    private static final int COUNTS_MAX = 4;
 
     private final Resources resources;
     private final MigrationStatus status;
@@ -62,7 +63,7 @@ final class MigrationProof {
             if (clock.nanoTime() - begin > CLOSED_NANOS_MAX) {
                 throw unfinished("the bridges on " + resources.scope().store().localNode() + " do not close");
             }
-        } while (!status.links().isEmpty());
+        } while (resources.scope().bridges().here().stream().anyMatch(each -> Bridges.isSuspendable(each.plan())));
         return Answer.done();
     }
 
@@ -103,12 +104,7 @@ final class MigrationProof {
         try {
             suspend();
             others.forEach(each -> tell(each, "PUT", SUSPENSION));
-            MigrationView view = status.view(migration, true);
-            for (int count = 1; count < COUNTS_MAX && objection(view, isIgnoringClients) != null; count++) {
-                pause(count * 5 * PAUSE_MILLIS);
-                view = status.view(migration, true);
-            }
-            refuseFor(objection(view, isIgnoringClients));
+            MigrationView view = emptyTwice(migration, isIgnoringClients);
             if (clock.nanoTime() - begin > SUSPENDED_MAX.toNanos()) {
                 throw unfinished("counting took longer than " + SUSPENDED_MAX.toSeconds() + " seconds");
             }
@@ -116,6 +112,22 @@ final class MigrationProof {
         } finally {
             resume();
             others.forEach(this::resume);
+        }
+    }
+
+    /** The queues are asked in turn, so one count can miss a message that is dead-lettered from one to another. */
+    private MigrationView emptyTwice(Migration migration, boolean isIgnoringClients) {
+        boolean wasEmpty = false;
+        for (int count = 1; ; count++) {
+            MigrationView view = status.view(migration, true);
+            String objection = objection(view, isIgnoringClients);
+            if (objection == null && wasEmpty) {
+                return view;
+            } else if (count >= COUNTS_MAX - 1) {
+                refuseFor(objection);
+            }
+            wasEmpty = objection == null;
+            pause(5 * PAUSE_MILLIS);
         }
     }
 

@@ -54,7 +54,7 @@ public final class MigrationResource {
     private static final String TEST_BODY = "a test of the migration";
     private static final long TEST_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
     private static final long TEST_PAUSE_MILLIS = 100;
-    private static final long TEST_QUEUE_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final Map<String, Object> TEST_EXPIRES = Map.of("x-expires", TimeUnit.MINUTES.toMillis(1));
 
     private final Resources resources;
     private final NodeClock clock;
@@ -185,8 +185,9 @@ public final class MigrationResource {
             Found found = ask(other);
             DefinitionsImage imageBefore = image();
             if (before != null) {
+                QueueName test = sendTest(other, found);
                 store(request, before.isBack() ? before.turned(false) : before);
-                return Answer.of(report(found, image(), Map.of(), test(other, found)));
+                return Answer.of(report(found, image(), Map.of(), awaitTest(test)));
             }
             List<String> brokers = brokers(request, other);
             if (brokers.stream()
@@ -198,10 +199,11 @@ public final class MigrationResource {
             Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
                     .apply(request.author())
                     .leftOut();
+            QueueName test = sendTest(other, found);
             store(
                     request,
                     new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held, null));
-            return Answer.of(report(found, imageBefore, faults, test(other, found)));
+            return Answer.of(report(found, imageBefore, faults, awaitTest(test)));
         } catch (MigrationException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
         }
@@ -246,31 +248,36 @@ public final class MigrationResource {
         return rest;
     }
 
-    /** Sends a message through a link, because a link that only says it runs proves little. */
-    private @Nullable String test(SourceClusterApi other, Found found) throws MigrationException {
+    /**
+     * Sends a message for a link to fetch, because a link that only says it runs proves little. This comes before the
+     * start, so that a failure leaves no migration under way.
+     */
+    private static QueueName sendTest(SourceClusterApi other, Found found) throws MigrationException {
         String vhost = found.definitions.path("vhosts").path(0).path("name").asString("");
-        QueueName queue = new QueueName(new VhostName(vhost), Migrations.TEST_QUEUE);
-        Map<String, Object> expires = Map.of("x-expires", TEST_QUEUE_MILLIS);
         other.send(
                 "PUT",
                 SourceClusterApi.path("queues", vhost, Migrations.TEST_QUEUE),
-                Map.of("durable", true, "arguments", expires));
+                Map.of("durable", true, "arguments", TEST_EXPIRES));
+        other.send(
+                "POST",
+                SourceClusterApi.path("exchanges", vhost, "amq.default", "publish"),
+                Map.of(
+                        "routing_key",
+                        Migrations.TEST_QUEUE,
+                        "payload",
+                        TEST_BODY,
+                        "payload_encoding",
+                        "string",
+                        "properties",
+                        Map.of()));
+        return new QueueName(new VhostName(vhost), Migrations.TEST_QUEUE);
+    }
+
+    private String awaitTest(QueueName queue) throws MigrationException {
         long begin = clock.nanoTime();
         try {
-            other.send(
-                    "POST",
-                    SourceClusterApi.path("exchanges", vhost, "amq.default", "publish"),
-                    Map.of(
-                            "routing_key",
-                            Migrations.TEST_QUEUE,
-                            "payload",
-                            TEST_BODY,
-                            "payload_encoding",
-                            "string",
-                            "properties",
-                            Map.of()));
-            resources.change(
-                    new DefinitionChange.DeclareQueue(new QueueDefinition(queue, true, false, false, expires), null));
+            resources.change(new DefinitionChange.DeclareQueue(
+                    new QueueDefinition(queue, true, false, false, TEST_EXPIRES), null));
             while (clock.nanoTime() - begin < TEST_NANOS_MAX) {
                 if (Await.result(resources.vhost(queue.vhost()).inspectQueue(queue.value(), ""))
                                 .counts()

@@ -34,7 +34,7 @@ final class RemainderThere {
     private static final String CONNECTIONS = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
             + "name,client_properties.connection_name,client_properties.product";
     private static final String QUEUES =
-            "/api/queues?columns=vhost,name,type,exclusive,messages_unacknowledged,messages_details.rate";
+            "/api/queues?columns=vhost,name,type,exclusive,auto_delete,messages_unacknowledged,messages_details.rate";
     private static final String EXCHANGES = "/api/exchanges?columns=vhost,name,type,messages_delayed";
     private static final String VHOST = "vhost";
     private static final String NAME = "name";
@@ -94,11 +94,11 @@ final class RemainderThere {
         return new Left(text(queue, VHOST), text(queue, NAME), length.ready(), rate, length.fault());
     }
 
-    /** AMQP does not tell of unacknowledged messages. */
+    /** AMQP does not tell of unacknowledged messages. The bridge of an auto-delete queue keeps its consumer. */
     private static Left proven(RemoteQueues asked, JsonNode queue, Length length, boolean hasClients) {
         if (!Objects.equals(length.ready(), 0L)) {
             return left(queue, length);
-        } else if (length.consumers() > 0
+        } else if (length.consumers() > (queue.path("auto_delete").asBoolean(false) ? 1 : 0)
                 || (hasClients && queue.path("messages_unacknowledged").asLong(0) > 0)) {
             return left(queue, Length.unknown("a client may hold unacknowledged messages"));
         }

@@ -44,6 +44,16 @@ class LaterDefinitionsTest {
     }
 
     @Test
+    void revokedRightsDoNotComeBackWhenAnotherNodeTakesOver() {
+        String old = "{'vhost':'/','user':'u'}";
+        String inNewVhost = "{'vhost':'new','user':'admin'}";
+        JsonNode there = file("'users':[{'name':'u'}]", "'permissions':[" + old + "," + inNewVhost + "]");
+        JsonNode here = file("'vhosts':[{'name':'/'}]");
+        assertThat(round(there, here)).isEqualTo(file("'permissions':[" + inNewVhost + "]"));
+        assertThat(round(there, here)).isEmpty();
+    }
+
+    @Test
     void whatWasLeftOutIsTriedAgain() {
         JsonNode there = file(BINDING);
         later.followed(there, later.between(there, file()).path("bindings").values());
