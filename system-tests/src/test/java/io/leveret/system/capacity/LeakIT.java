@@ -51,9 +51,10 @@ class LeakIT {
 
     /**
      * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five minutes,
-     * and a slower run has more samples.
+     * and a slower run has more samples. The answers to the last 50,000 permission checks stay.
      */
-    private static final String REMEMBERED = "io.leveret.(model.QueueName|node.metrics.(Readings.+|Series))";
+    private static final String REMEMBERED =
+            "io.leveret.(model.QueueName|node.metrics.(Readings.+|Series)|node.broker.auth.Permissions.Asked)";
 
     private static final int HANDLES_GROWTH_MAX = 8;
 
