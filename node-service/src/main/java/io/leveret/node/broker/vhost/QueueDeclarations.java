@@ -76,13 +76,17 @@ final class QueueDeclarations {
 
     /**
      * Declares the queue again if it disappears while its counts are asked for, as a transient queue does with its
-     * node.
+     * node. Another client may have declared it anew by then.
      */
     private CompletionStage<DeclaredQueue> declare(QueueDeclaration asked, String owner, int left) {
-        return declareOnce(asked, owner)
-                .exceptionallyCompose(fault -> left > 1 && isNotFound(fault) && !isKnown(asked)
-                        ? declare(asked, owner, left - 1)
-                        : failed(DefinitionSubmitter.asRefusal(fault)));
+        QueueHandle before = services.queues().find(name(asked));
+        return declareOnce(asked, owner).exceptionallyCompose(fault -> {
+            boolean isGone =
+                    !isKnown(asked) || !Objects.equals(before, services.queues().find(name(asked)));
+            return left > 1 && isNotFound(fault) && isGone
+                    ? declare(asked, owner, left - 1)
+                    : failed(DefinitionSubmitter.asRefusal(fault));
+        });
     }
 
     private boolean isKnown(QueueDeclaration asked) {
@@ -193,10 +197,21 @@ final class QueueDeclarations {
     }
 
     private CompletionStage<QueueCounts> inspectAnyway(QueueName name) {
+        return handle(name)
+                .thenCompose(QueueHandle::counts)
+                .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+    }
+
+    /** The definitions show a new queue a moment before the directory has it. Catching up waits for both. */
+    private CompletionStage<QueueHandle> handle(QueueName name) {
+        boolean isComing = services.definitions().image().queue(name) != null
+                && services.queues().find(name) == null;
+        return isComing ? upToDate().thenCompose(image -> found(name)) : found(name);
+    }
+
+    private CompletionStage<QueueHandle> found(QueueName name) {
         QueueHandle handle = services.queues().find(name);
-        return handle == null
-                ? noQueue(name)
-                : handle.counts().exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+        return handle == null ? noQueue(name) : CompletableFuture.completedFuture(handle);
     }
 
     CompletionStage<Long> delete(QueueName name, boolean isIfUnused, boolean isIfEmpty, String owner) {
@@ -253,8 +268,7 @@ final class QueueDeclarations {
             if (image.queue(name) != null && isLocked(image, name, owner)) {
                 return locked(name);
             }
-            QueueHandle handle = services.queues().find(name);
-            return handle == null ? noQueue(name) : CompletableFuture.completedFuture(handle);
+            return handle(name);
         });
     }
 
@@ -308,11 +322,13 @@ final class QueueDeclarations {
     /** The image, caught up with the cluster once if it lacks the queue. */
     private CompletionStage<DefinitionsImage> known(QueueName name) {
         DefinitionsImage image = services.definitions().image();
-        return image.queue(name) != null
-                ? CompletableFuture.completedFuture(image)
-                : services.definitions()
-                        .upToDate()
-                        .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+        return image.queue(name) != null ? CompletableFuture.completedFuture(image) : upToDate();
+    }
+
+    private CompletionStage<DefinitionsImage> upToDate() {
+        return services.definitions()
+                .upToDate()
+                .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     private static boolean isNotFound(Throwable fault) {

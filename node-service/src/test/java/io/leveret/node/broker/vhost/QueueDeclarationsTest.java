@@ -58,6 +58,16 @@ class QueueDeclarationsTest extends VhostFixture {
     }
 
     @Test
+    void aQueueThatAnotherClientReplacesWhileItIsDeclaredAgainIsFound() {
+        declare("q");
+        StoredQueue first = queues.computeIfAbsent(QueueName.of("/", "q"), StoredQueue::new);
+        first.isUnavailable = true;
+        first.beforeCounts = queues::clear;
+
+        assertThat(now(vhost.declareQueue(queue("q"), ME)).counts().ready()).isZero();
+    }
+
+    @Test
     void reservedNamesAreRefused() {
         assertRefused(
                 vhost.declareQueue(queue("amq.mine"), ME),

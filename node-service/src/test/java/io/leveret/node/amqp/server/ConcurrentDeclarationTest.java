@@ -1,0 +1,47 @@
+package io.leveret.node.amqp.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.node.ControlFixture;
+import io.leveret.node.broker.vhost.DeclaredQueue;
+import io.leveret.node.broker.vhost.QueueDeclaration;
+import io.leveret.node.broker.vhost.VirtualHost;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances of an application start together, and each declares the same queues. */
+@Timeout(120)
+class ConcurrentDeclarationTest {
+    private static final int QUEUES = 200;
+
+    @Test
+    void aQueueIsFoundAsSoonAsItIsDefined(@TempDir Path folder) throws Exception {
+        try (ControlFixture node = new ControlFixture(folder)) {
+            VirtualHost vhost = node.scope().vhosts().find(new VhostName("/"));
+            for (int i = 0; i < QUEUES; i++) {
+                QueueDeclaration queue = new QueueDeclaration("q" + i, false, false, false, false, Map.of());
+                QueueName name = QueueName.of("/", queue.name());
+                var first = vhost.declareQueue(queue, "").toCompletableFuture();
+                // Spins, because the gap between the definition and the running queue is microseconds long.
+                while (node.scope().store().image().queue(name) == null && !first.isDone()) {
+                    Thread.onSpinWait();
+                }
+
+                CompletionStage<DeclaredQueue> second =
+                        i % 2 == 0 ? vhost.declareQueue(queue, "") : vhost.inspectQueue(queue.name(), "");
+
+                assertThat(second.toCompletableFuture()
+                                .get(30, TimeUnit.SECONDS)
+                                .name())
+                        .isEqualTo(name);
+            }
+        }
+    }
+}
