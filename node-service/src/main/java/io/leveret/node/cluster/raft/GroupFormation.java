@@ -148,7 +148,7 @@ final class GroupFormation {
     boolean isLeftBehind() {
         for (RaftPeer other : raft.others()) {
             try {
-                if (raft.newerGeneration(other.getId(), generation) > generation) {
+                if (raft.peers().newerGeneration(other.getId(), generation) > generation) {
                     return true;
                 }
             } catch (IOException e) {
@@ -165,8 +165,8 @@ final class GroupFormation {
         List<String> silent = new ArrayList<>();
         for (RaftPeer other : raft.others()) {
             try {
-                adopt(raft.newerGeneration(other.getId(), generation));
-                isSomewhere |= hasLog(raft.ask(other.getId()));
+                adopt(raft.peers().newerGeneration(other.getId(), generation));
+                isSomewhere |= hasLog(raft.peers().ask(other.getId()));
             } catch (IOException e) {
                 isUnknown = true;
                 silent.add(other.getId() + " (" + e.getMessage() + ")");
@@ -227,7 +227,7 @@ final class GroupFormation {
             LOG.warn(
                     "the cluster knows {}, and this node has no metadata: it takes that member's place, and gets the metadata from the others",
                     raft.self());
-            raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+            raft.peers().vote(voters.leader(), voters.current(), voters.without(raft.self()));
         }
         LOG.info("this node joins as a learner, and votes when it has caught up");
         raft.candidacy().learner(true);
@@ -245,11 +245,11 @@ final class GroupFormation {
             }
             RaftPeerId outdated = outdatedSelf(voters);
             if (outdated != null) {
-                raft.vote(voters.leader(), voters.current(), voters.without(outdated));
+                raft.peers().vote(voters.leader(), voters.current(), voters.without(outdated));
                 return;
             }
             if (!voters.has(raft.self())) {
-                raft.vote(voters.leader(), voters.current(), withSelf(voters.current()));
+                raft.peers().vote(voters.leader(), voters.current(), withSelf(voters.current()));
             }
         }
         raft.candidacy().learner(false);
@@ -332,7 +332,7 @@ final class GroupFormation {
         Voters voters = voters();
         try {
             if (voters != null && voters.has(raft.self())) {
-                raft.vote(voters.leader(), voters.current(), voters.without(raft.self()));
+                raft.peers().vote(voters.leader(), voters.current(), voters.without(raft.self()));
             }
             return voters != null;
         } catch (IOException e) {
@@ -374,7 +374,7 @@ final class GroupFormation {
         toAsk.addAll(raft.members());
         Set<RaftPeerId> asked = new HashSet<>(Set.of(raft.self()));
         for (RaftPeer other = toAsk.poll(); other != null; other = toAsk.poll()) {
-            raft.learn(List.of(other));
+            raft.peers().learn(List.of(other));
             GroupInfoReply answer = asked.add(other.getId()) ? answerOf(other.getId()) : null;
             if (answer != null) {
                 List<RaftPeer> current = List.copyOf(answer.getGroup().getPeers());
@@ -389,7 +389,7 @@ final class GroupFormation {
 
     private @Nullable GroupInfoReply answerOf(RaftPeerId peer) {
         try {
-            return raft.ask(peer);
+            return raft.peers().ask(peer);
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).contains(RaftGuard.REFUSAL) && foreign.add(peer)) {
                 LOG.warn(

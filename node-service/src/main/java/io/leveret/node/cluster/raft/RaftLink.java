@@ -2,10 +2,7 @@ package io.leveret.node.cluster.raft;
 
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.Interruption;
-import io.leveret.node.runtime.WorkerPool;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,10 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClientRpc;
@@ -29,10 +23,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.GroupInfoReply;
-import org.apache.ratis.protocol.GroupInfoRequest;
-import org.apache.ratis.protocol.GroupListReply;
-import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -41,7 +31,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.SupportedRpcType;
@@ -58,20 +47,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft server of this node, and the requests to it and to the servers of other nodes. It does not retry. It does
+ * The Raft server of this node, and the requests to it and to the Raft leader. It does not retry. It does
  * not use RaftClient, because ordered calls of a RaftClient fail all together, and its other calls block one thread
  * each.
  */
 final class RaftLink implements RaftCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLink.class);
-    private static final int CALLS_MAX = 4;
-    private static final long CALL_SECONDS_MAX = 10;
-    /** Maximum number of forced starts that can have happened while another node was away. */
-    private static final int GENERATIONS_AHEAD_MAX = 256;
-
     private static final long SNAPSHOT_MILLIS_MAX = 30_000;
 
-    private static final long STEP_DOWN_MILLIS_MAX = 1_000;
     private static final long STEP_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private static final byte[] NOTHING = {};
@@ -93,8 +76,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     private final RaftAddresses addresses = new RaftAddresses();
     private long lastStepDown;
     private int stepDowns;
-    /** Threads for calls that block until they are answered. */
-    private final WorkerPool waiting = new WorkerPool("metadata-calls", CALLS_MAX, CALLS_MAX);
+    private final PeerCalls peers;
 
     /**
      * @param isMember null when there is no data yet; else whether the data was begun with the list of voters
@@ -127,6 +109,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         rpc = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
         rpc.addRaftPeers(voters);
         addresses.of(server, rpc);
+        peers = new PeerCalls(rpc, client, calls, () -> groupId, each -> groupId(settings.clusterName(), each));
     }
 
     private Parameters parameters(MetadataSettings settings, Runnable answering) {
@@ -249,7 +232,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         rpc.addRaftPeers(members());
         return rpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
             if (failure != null) {
-                closeCalls(leader, failure);
+                peers.closeCalls(leader, failure);
             }
         });
     }
@@ -268,15 +251,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     void reconnect(RaftPeerId peer) {
         IOException reason = new IOException("a new connection to " + peer + " takes its place");
         Interruption.withoutWaiting(() -> server.getServerRpc().handleException(peer, reason, true));
-        closeCalls(peer, reason);
-    }
-
-    /**
-     * Closes the connection for calls to a node, so that the next call opens a new one. Ratis would wait for some
-     * seconds for calls without an answer.
-     */
-    private void closeCalls(RaftPeerId peer, Throwable reason) {
-        Interruption.withoutWaiting(() -> rpc.handleException(peer, reason, true));
+        peers.closeCalls(peer, reason);
     }
 
     /** Completes when this node has applied everything that was agreed before the call. */
@@ -329,67 +304,6 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         groupId = groupId(clusterName, generation);
     }
 
-    /**
-     * The state of the group according to another node; null when that node is not in the group.
-     *
-     * @throws IOException when the node does not answer within some seconds
-     */
-    @Nullable
-    GroupInfoReply ask(RaftPeerId peer) throws IOException {
-        if (!groups(peer).contains(groupId)) {
-            return null;
-        }
-        RaftClientReply reply = call(new GroupInfoRequest(client, peer, groupId, calls.incrementAndGet()));
-        if (reply instanceof GroupInfoReply answer && reply.getException() == null) {
-            return answer;
-        }
-        throw new IOException("no answer about the group", reply.getException());
-    }
-
-    private List<RaftGroupId> groups(RaftPeerId peer) throws IOException {
-        // The first generation is the password: see RaftGuard.
-        RaftClientReply reply =
-                call(new GroupListRequest(client, peer, groupId(clusterName, 0), calls.incrementAndGet()));
-        return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
-    }
-
-    /** The generation of another node's group if it is above the given one, else the given one. */
-    int newerGeneration(RaftPeerId peer, int generation) throws IOException {
-        List<RaftGroupId> groups = groups(peer);
-        for (int next = generation + 1; !groups.isEmpty() && next <= generation + GENERATIONS_AHEAD_MAX; next++) {
-            if (groups.contains(groupId(clusterName, next))) {
-                return next;
-            }
-        }
-        return generation;
-    }
-
-    /** Changes the list of voters. Waits for some seconds at most. */
-    void vote(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) throws IOException {
-        RaftClientReply reply;
-        try {
-            reply = call(change(leader, current, next));
-        } catch (IOException e) {
-            if (isStuckLeader(e)) {
-                LOG.warn("the Raft leader {} accepts no change of voters, so it is asked to step down", leader);
-                call(new TransferLeadershipRequest(
-                        client, leader, groupId, calls.incrementAndGet(), null, STEP_DOWN_MILLIS_MAX));
-            }
-            throw e;
-        }
-        if (!reply.isSuccess()) {
-            throw new IOException("the voters were not changed", reply.getException());
-        }
-    }
-
-    /**
-     * A fault of Ratis: a leader that still sends its log to a former member fails halfway when that node joins again.
-     * It keeps the request as pending, and fails this assertion for every later one until its term ends.
-     */
-    private static boolean isStuckLeader(IOException refusal) {
-        return String.valueOf(refusal.getMessage()).endsWith(IllegalStateException.class.getName());
-    }
-
     /** Removes one of the voters. Only for the Raft leader. */
     CompletableFuture<Boolean> strikeOut(RaftPeerId voter) {
         List<RaftPeer> current = List.copyOf(members());
@@ -399,49 +313,11 @@ final class RaftLink implements RaftCalls, AutoCloseable {
             return CompletableFuture.completedFuture(true);
         }
         try {
-            return server.setConfigurationAsync(change(self, current, next))
+            return server.setConfigurationAsync(peers.change(self, current, next))
                     .handle((reply, failure) -> failure == null && reply.isSuccess());
         } catch (IOException e) {
             return CompletableFuture.completedFuture(false);
         }
-    }
-
-    private SetConfigurationRequest change(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) {
-        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
-                .setServersInCurrentConf(current)
-                .setServersInNewConf(next)
-                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .build();
-        return new SetConfigurationRequest(client, leader, groupId, calls.incrementAndGet(), arguments);
-    }
-
-    /**
-     * Waits with a time-out. Some of these calls have none of their own, and a frozen peer must not block this node.
-     */
-    private RaftClientReply call(RaftClientRequest request) throws IOException {
-        try {
-            return CompletableFuture.supplyAsync(() -> send(request), waiting).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            closeCalls(request.getServerId(), e);
-            throw new IOException("no answer from " + request.getServerId() + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            InterruptedIOException interrupted = new InterruptedIOException("interrupted");
-            interrupted.initCause(e);
-            throw interrupted;
-        }
-    }
-
-    private RaftClientReply send(RaftClientRequest request) {
-        try {
-            return rpc.sendRequest(request);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Makes calls to these nodes possible. */
-    void learn(Collection<RaftPeer> peers) {
-        rpc.addRaftPeers(peers);
     }
 
     RaftPeer selfPeer() {
@@ -482,11 +358,15 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         stepDowns++;
         try {
             server.transferLeadershipAsync(new TransferLeadershipRequest(
-                    client, self, groupId, calls.incrementAndGet(), successor, STEP_DOWN_MILLIS_MAX));
+                    client, self, groupId, calls.incrementAndGet(), successor, PeerCalls.STEP_DOWN_MILLIS_MAX));
         } catch (IOException e) {
             LOG.warn("cannot give up the Raft leadership yet", e);
         }
         return true;
+    }
+
+    PeerCalls peers() {
+        return peers;
     }
 
     RaftAddresses addresses() {
@@ -506,7 +386,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            waiting.close();
+            peers.close();
             rpc.close();
         } finally {
             server.close();

@@ -47,7 +47,7 @@ class RaftLinkTest {
             List<CompletableFuture<Throwable>> asked = new ArrayList<>();
             for (int i = 0; i < ASKED; i++) {
                 asked.add(CompletableFuture.supplyAsync(
-                        () -> catchThrowable(() -> link.ask(RaftPeerId.valueOf("b"))), threads));
+                        () -> catchThrowable(() -> link.peers().ask(RaftPeerId.valueOf("b"))), threads));
             }
             await().until(() -> asked.stream().filter(CompletableFuture::isDone).count() >= ASKED - HELD_MAX);
             frozen.close();
