@@ -1,8 +1,6 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.QueueName;
-import io.leveret.model.VhostName;
 import io.leveret.model.view.BridgeSummary;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -11,11 +9,9 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.TaskOwner;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ContainedExecutor;
@@ -23,14 +19,11 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,10 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each bridge of the cluster on exactly one node. A bridge with a {@link BridgePlan#companion} runs on the node that
- * leads this queue. For the others the metadata say which: a bridge without a node is taken by the one that runs the
- * fewest. It stays there until that node is drained, stops, fails or loses the majority, or nobody wants the bridge any more. Owned by
- * one executor; any thread may call the public methods.
+ * Starts and stops the bridges that {@link BridgeShares} gives this node, so that each runs on exactly one. A bridge stays
+ * until its node is drained, stops, fails or loses the majority, or nobody wants it any more. Owned by one executor; any
+ * thread may call the public methods.
  */
 public final class Bridges implements MetadataListener, MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Bridges.class);
@@ -249,7 +241,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
 
     /** Starts and stops bridges as the metadata say. */
     private void arrange() {
-        ClusterImage image = node.store().cluster();
+        BridgeShares shares = shares();
+        ClusterImage image = shares.image();
         Plans plans = Plans.of(image, planners);
         failures.note(plans);
         unplanned =
@@ -259,7 +252,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         for (Map.Entry<String, Bridge> each : running.entrySet()) {
             BridgePlan plan = each.getValue().plan();
             BridgePlan next = wanted.get(each.getKey());
-            if (isServing && next != null && next.continues(plan) && isMine(image, each.getKey(), plan)) {
+            if (isServing && next != null && next.continues(plan) && isMine(shares, each.getKey(), plan)) {
                 each.getValue().goOn(next);
             } else {
                 boolean isForGood = isServing
@@ -270,49 +263,33 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             }
         }
         if (isServing) {
-            startMine(image, wanted);
-            leaveUnwanted(image, wanted);
-            mineOfUntaken(image, wanted)
-                    .forEach(task -> propose(task, take(task, deputy(image, task, wanted.get(task)))));
+            startMine(shares, wanted);
+            leaveUnwanted(shares, wanted);
+            shares.mineOfUntaken(wanted).forEach(task -> propose(task, shares.take(task, wanted.get(task))));
         }
     }
 
-    private ClusterCommand take(String task, @Nullable ClusterNode deputy) {
-        return deputy == null
-                ? new ClusterCommand.TakeTask(
-                        task, node.store().localNode(), node.store().boot())
-                : new ClusterCommand.TakeTask(task, deputy.name(), deputy.boot());
+    private BridgeShares shares() {
+        return new BridgeShares(
+                node.store().cluster(), node.store().localNode(), node.store().boot());
     }
 
-    /**
-     * The node that runs a bridge in place of this one, which is drained; else null. The drained node passes its part on
-     * itself, so that nodes of all versions agree on the parts.
-     */
-    private @Nullable ClusterNode deputy(ClusterImage image, String task, @Nullable BridgePlan plan) {
-        if (plan == null
-                || plan.isOfThisNode()
-                || plan.companion() != null
-                || !image.isDraining(node.store().localNode())) {
-            return null;
-        }
-        List<ClusterNode> able = image.nodes().values().stream()
-                .filter(each -> each.canHoldQueues() && !each.isDraining())
-                .toList();
-        return able.isEmpty() ? null : able.get(Math.floorMod(task.hashCode(), able.size()));
+    private boolean isMine(BridgeShares shares, String task, BridgePlan plan) {
+        return (suspension == null || !isSuspendable(plan)) && shares.isMine(task, plan);
     }
 
     /** How many bridges still run here, although this node is drained and another can take them. */
     public long leaving() {
-        ClusterImage image = node.store().cluster();
+        BridgeShares shares = shares();
         return running.entrySet().stream()
-                .filter(each -> deputy(image, each.getKey(), each.getValue().plan()) != null)
+                .filter(each -> shares.isPassedOn(each.getKey(), each.getValue().plan()))
                 .count();
     }
 
-    private void startMine(ClusterImage image, Map<String, BridgePlan> wanted) {
+    private void startMine(BridgeShares shares, Map<String, BridgePlan> wanted) {
         int starts = 0;
         for (Map.Entry<String, BridgePlan> each : wanted.entrySet()) {
-            if (running.containsKey(each.getKey()) || !isMine(image, each.getKey(), each.getValue())) {
+            if (running.containsKey(each.getKey()) || !isMine(shares, each.getKey(), each.getValue())) {
                 continue;
             }
             if (++starts > STARTS_MAX) {
@@ -323,65 +300,14 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         }
     }
 
-    private void leaveUnwanted(ClusterImage image, Map<String, BridgePlan> wanted) {
-        image.tasks().forEach((task, owner) -> {
-            boolean isWantedHere = wanted.containsKey(task) && deputy(image, task, wanted.get(task)) == null;
-            if (isMine(owner) && !isWantedHere && !running.containsKey(task)) {
+    private void leaveUnwanted(BridgeShares shares, Map<String, BridgePlan> wanted) {
+        shares.image().tasks().forEach((task, owner) -> {
+            BridgePlan plan = wanted.get(task);
+            boolean isWantedHere = plan != null && !shares.isPassedOn(task, plan);
+            if (shares.isMine(owner) && !isWantedHere && !running.containsKey(task)) {
                 propose(task, new ClusterCommand.LeaveTask(task, owner.node(), owner.boot()));
             }
         });
-    }
-
-    private boolean isMine(ClusterImage image, String task, BridgePlan plan) {
-        NodeName owner = owner(image, task, plan.companion());
-        return owner != null
-                && (suspension == null || !isSuspendable(plan))
-                && owner.equals(node.store().localNode())
-                && deputy(image, task, plan) == null
-                && (plan.companion() != null || isMine(image.tasks().get(task)));
-    }
-
-    private boolean isMine(@Nullable TaskOwner owner) {
-        return owner != null
-                && owner.node().equals(node.store().localNode())
-                && owner.boot() == node.store().boot();
-    }
-
-    private static @Nullable NodeName owner(ClusterImage image, String task, @Nullable QueueName companion) {
-        if (companion != null) {
-            QueuePlacement placement = image.placement(companion);
-            return placement == null ? null : placement.leader();
-        }
-        TaskOwner owner = image.tasks().get(task);
-        return owner == null ? null : owner.node();
-    }
-
-    /** Spreads the bridges that no node has. Each node comes to the same result, and takes its own part. */
-    private List<String> mineOfUntaken(ClusterImage image, Map<String, BridgePlan> wanted) {
-        Map<NodeName, Integer> counts = new TreeMap<>();
-        for (ClusterNode each : image.nodes().values()) {
-            if (each.canHoldQueues()) {
-                counts.put(each.name(), 0);
-            }
-        }
-        image.tasks().values().forEach(owner -> counts.computeIfPresent(owner.node(), (name, count) -> count + 1));
-        List<String> mine = new ArrayList<>();
-        wanted.forEach((task, plan) -> {
-            if (plan.companion() != null || image.tasks().containsKey(task)) {
-                return;
-            } else if (plan.isOfThisNode()) {
-                // Several nodes may try. The metadata let one have it.
-                mine.add(task);
-            } else if (!counts.isEmpty()) {
-                NodeName idlest = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())
-                        .getKey();
-                counts.merge(idlest, 1, Integer::sum);
-                if (idlest.equals(node.store().localNode())) {
-                    mine.add(task);
-                }
-            }
-        });
-        return mine;
     }
 
     private void propose(String task, ClusterCommand command) {
@@ -399,8 +325,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
 
     private void start(String task, BridgePlan plan) {
         SerialExecutor own = new ContainedExecutor(executor, cause -> broken(task, cause));
-        Bridge bridge = new Bridge(
-                plan, new Ends(broker.on(own)), node.clock(), own, () -> planners.forEach(each -> each.done(plan)));
+        BridgeEnds ends = new NodeEnds(broker.on(own), connections, node.store(), followed, node.randomness(), moved);
+        Bridge bridge = new Bridge(plan, ends, node.clock(), own, () -> planners.forEach(each -> each.done(plan)));
         running.put(task, bridge);
         bridge.start();
     }
@@ -411,7 +337,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         if (bridge == null) {
             LOG.error("a bridge failed while it ended", cause);
         } else {
-            bridge.failed(cause);
+            bridge.threw(cause);
         }
     }
 
@@ -432,76 +358,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 .image()
                 .globalParameters()
                 .getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
-    }
-
-    private final class Ends implements Bridge.Ends {
-        private final LocalBroker broker;
-
-        Ends(LocalBroker broker) {
-            this.broker = broker;
-        }
-
-        @Override
-        public Source source(BridgePlan plan, BrokerAddress address) {
-            return address.isLocal()
-                    ? new LocalSource(broker, plan, address, suffix -> bindings(plan, suffix))
-                    : new RemoteSource(connections, plan, address, suffix -> bindings(plan, suffix));
-        }
-
-        private Set<UpstreamBinding> bindings(BridgePlan plan, String suffix) {
-            return plan.bindings(node.store().image(), suffix);
-        }
-
-        @Override
-        public Target target(BridgePlan plan, BrokerAddress address) {
-            return address.isLocal()
-                    ? new LocalTarget(broker, plan, address)
-                    : new RemoteTarget(connections, plan, address);
-        }
-
-        @Override
-        public void deleteCopy(BridgePlan plan, SourcePlace.Copy copy, BrokerAddress address) throws BridgeException {
-            if (address.isLocal()) {
-                Topology topology =
-                        new LocalTopology(broker.vhost(address.localVhost()), broker.rights(plan.reader()), "");
-                new CopyBindings(topology, copy, suffix -> Set.of()).delete();
-                return;
-            }
-            try (RemoteConnections.Lease lease = connections.open(address, plan.connectionName())) {
-                new CopyBindings(new RemoteTopology(lease.connection()), copy, suffix -> Set.of()).delete();
-            }
-        }
-
-        @Override
-        public @Nullable String followDefinitions(BridgePlan plan) {
-            ApiAddress api = plan.definitions();
-            String vhost = plan.from().addresses().get(0).vhostName();
-            return api == null ? null : followed.follow(api, new VhostName(vhost));
-        }
-
-        @Override
-        public @Nullable String refusal(BridgePlan plan) {
-            return new BridgeRights(node.permissions()).refusal(plan);
-        }
-
-        @Override
-        public List<BrokerAddress> shuffled(List<BrokerAddress> addresses) {
-            List<BrokerAddress> order = new ArrayList<>(addresses);
-            for (int i = order.size(); i > 1; i--) {
-                Collections.swap(order, i - 1, (int) node.randomness().below(i));
-            }
-            return order;
-        }
-
-        @Override
-        public void moved(int count) {
-            moved.add(count);
-        }
-
-        @Override
-        public String clusterName() {
-            return Bridges.this.clusterName();
-        }
     }
 
     /** The bridges that this node runs. */
@@ -531,7 +387,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
 
     /** The node that runs the bridge of a task in the metadata; null when none does. */
     public @Nullable NodeName owner(String task) {
-        return owner(node.store().cluster(), task, null);
+        TaskOwner owner = node.store().cluster().tasks().get(task);
+        return owner == null ? null : owner.node();
     }
 
     /** Stops all bridges of this node. Does not wait for them. */

@@ -6,6 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.amqp.client.ClientSettings;
 import io.leveret.node.tls.ClientTls;
 import java.net.URISyntaxException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,6 +31,15 @@ public record BrokerAddress(
     private static final int HEARTBEAT_SECONDS = 10;
     private static final int CONNECT_MILLIS = 10_000;
     private static final int SHORT_MAX = 65_535;
+    private static final String NUMBER = "[0-9]{1,9}";
+    private static final String MECHANISM = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
+    /** Release 0.3.0 stored any value for these, so a wrong one must not stop a bridge. */
+    private static final Map<String, String> TOLERATED = Map.of(
+            "channel_max", NUMBER,
+            "frame_max", NUMBER,
+            "connection_timeout", NUMBER,
+            "depth", "[0-9]{1,3}",
+            "auth_mechanism", MECHANISM + "( " + MECHANISM + "){0,9}");
 
     /** Does not have the text of the URI, because that may have a password. */
     public static final class InvalidAddressException extends Exception {
@@ -76,7 +86,8 @@ public record BrokerAddress(
     ClientSettings settings() throws InvalidAddressException {
         try {
             HostUri parts = HostUri.parse(uri);
-            Map<String, String> options = parts.options();
+            Map<String, String> options = new HashMap<>(parts.options());
+            invalid(options).forEach(options::remove);
             boolean isSecure = parts.scheme().equals("amqps");
             ClientTls tls = ClientTls.of(options, false);
             return new ClientSettings(
@@ -98,19 +109,32 @@ public record BrokerAddress(
         }
     }
 
-    private static List<String> mechanisms(Map<String, String> options) throws InvalidAddressException {
-        List<String> mechanisms = List.of(options.getOrDefault("auth_mechanism", "plain amqplain")
+    /** The query parameters whose values are invalid, so that their defaults apply. */
+    List<String> ignoredOptions() {
+        try {
+            return isLocal ? List.of() : invalid(HostUri.parse(uri).options());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("the address was not checked: " + e.getReason());
+        }
+    }
+
+    private static List<String> invalid(Map<String, String> options) {
+        return options.entrySet().stream()
+                .filter(each -> !each.getValue().matches(TOLERATED.getOrDefault(each.getKey(), "(?s).*")))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static List<String> mechanisms(Map<String, String> options) {
+        return List.of(options.getOrDefault("auth_mechanism", "plain amqplain")
                 .toUpperCase(Locale.ROOT)
                 .split(" ", -1));
-        if (!ClientSettings.MECHANISMS.containsAll(mechanisms)) {
-            throw new InvalidAddressException("has an unknown auth_mechanism; use plain, amqplain or external");
-        }
-        return mechanisms;
     }
 
     private static int number(Map<String, String> options, String name, int otherwise) throws InvalidAddressException {
         String text = options.get(name);
-        if (text != null && !text.matches("[0-9]{1,9}")) {
+        if (text != null && !text.matches(NUMBER)) {
             throw new InvalidAddressException("has a " + name + " that is not a number");
         }
         return text == null ? otherwise : Integer.parseInt(text);

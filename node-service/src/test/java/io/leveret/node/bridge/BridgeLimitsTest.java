@@ -217,6 +217,19 @@ class BridgeLimitsTest {
         assertThat(take("to", 1)).containsExactly(0);
     }
 
+    @Test
+    void aUriWithValuesThatAnEarlierReleaseIgnoredStillWorksAndSaysSo() throws Exception {
+        queue("from", Map.of(), 1);
+        queue("to", Map.of(), 0);
+        shovel(
+                remote() + "?channel_max=many&auth_mechanism=oauth&depth=-1",
+                remote() + "?auth_mechanism=amqplain",
+                Map.of("dest-queue", "to"));
+
+        assertThat(take("to", 1)).containsExactly(0);
+        assertThat(status().path("reason").asString()).contains("invalid auth_mechanism and channel_max and depth");
+    }
+
     private void federate(Map<String, Object> upstream, String pattern, String kind) {
         put("/parameters/federation-upstream/" + vhost + "/s", Map.of("value", upstream));
         put(

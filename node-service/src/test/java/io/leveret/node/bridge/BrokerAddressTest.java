@@ -43,9 +43,7 @@ class BrokerAddressTest {
                 "amqp://secret@/%zz",
                 "amqps://secret@host?verify=verify_pear",
                 "amqp://secret@host?heartbeat=10s",
-                "amqp://secret@host:70000",
-                "amqp://secret@host?channel_max=many",
-                "amqp://secret@host?auth_mechanism=oauth"
+                "amqp://secret@host:70000"
             })
     void anInvalidAddressIsRefusedWithoutItsText(String uri) {
         assertThatThrownBy(() -> BrokerAddress.parse(uri))

@@ -8,10 +8,13 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.FreePorts;
 import io.leveret.node.NodeProcess;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.config.EnvironmentSettings;
 import io.leveret.node.config.MetricsSettings;
@@ -28,6 +31,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
@@ -106,6 +110,62 @@ class MetricsTest {
                 .map(found -> found.group(1))
                 .toList();
         assertThat(absent).containsExactlyInAnyOrderElementsOf(explained);
+    }
+
+    @Test
+    void bridgesTellWhatTheyHaveMovedAndWhetherTheyAreDownOrBlocked() throws Exception {
+        VhostName vhost = new VhostName("/");
+        Map<String, String> sources = Map.of("blocked", "amqp://", "down", "amqp:///missing");
+        try (Connection connection = CLIENTS.newConnection()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("shovel.from", true, false, false, Map.of());
+            channel.queueDeclare(
+                    "shovel.to", true, false, false, Map.of("x-max-length", 2, "x-overflow", "reject-publish"));
+            publish(channel, "shovel.from", 5);
+            sources.forEach((name, uri) -> change(new DefinitionChange.PutParameter(new ParameterDefinition(
+                    vhost,
+                    "shovel",
+                    name,
+                    Map.of(
+                            "src-uri",
+                            uri,
+                            "src-queue",
+                            "shovel.from",
+                            "dest-uri",
+                            "amqp://",
+                            "dest-queue",
+                            "shovel.to"),
+                    null))));
+            String labels = "{kind=\"shovel\",name=\"%s\",upstream=\"\",vhost=\"/\"} ";
+            try {
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() -> assertThat(
+                                        get("/metrics/per-object").lines())
+                                .contains(
+                                        "leveret_bridges{kind=\"shovel\"} 2.0",
+                                        "leveret_bridges_down{kind=\"shovel\"} 1.0",
+                                        "leveret_bridges_blocked{kind=\"shovel\"} 1.0",
+                                        "leveret_bridge_down" + labels.formatted("down") + "1.0",
+                                        "leveret_bridge_messages_held" + labels.formatted("blocked") + "3.0",
+                                        "leveret_bridge_messages_moved_total" + labels.formatted("blocked") + "2.0"));
+            } finally {
+                sources.keySet().forEach(name -> change(new DefinitionChange.DeleteParameter(vhost, "shovel", name)));
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> get("/metrics").contains("leveret_bridges{kind=\"shovel\"} 0"));
+                channel.queueDelete("shovel.from");
+                channel.queueDelete("shovel.to");
+            }
+        }
+    }
+
+    private static void change(DefinitionChange change) {
+        assertThat(node.scope()
+                        .store()
+                        .submit(change, "")
+                        .toCompletableFuture()
+                        .join()
+                        .isRefused())
+                .isFalse();
     }
 
     /** What the reference has and the text lacks: {@code name}, or {@code name{label}}. */

@@ -159,6 +159,15 @@ class StaticShovelTest {
                                         .body())
                                 .contains("hare", "\"delivery_mode\":2"));
                 assertThat(node.get("/queues/%2F/kept").body()).contains("\"x-max-length\":7");
+
+                ControlFixture.expect(204, node.ask("DELETE", "/exchanges/%2F/out", ""));
+                await().atMost(SOON).untilAsserted(() -> {
+                    other.ask("POST", "/exchanges/%2F/in/publish", message.replace("hare", "leveret"));
+                    assertThat(node.ask("POST", "/queues/%2F/kept/get", fetch.replace(":1,", ":100,"))
+                                    .body())
+                            .as("the deleted exchange is declared again")
+                            .contains("\"payload\":\"leveret\"");
+                });
                 node.scope().bridges().close();
             }
         }
