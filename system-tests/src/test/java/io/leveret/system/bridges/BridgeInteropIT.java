@@ -103,6 +103,7 @@ class BridgeInteropIT {
                 "/api/parameters/federation-upstream/%2F/" + upstream,
                 "{'value':{'uri':" + addresses + ",'reconnect-delay':1}}");
         String link = "'federation-upstream':'" + upstream + "'";
+        String mirrored = here == leveret || rabbit.canMirror() ? "," + MIRRORED : "";
         put(
                 here,
                 "/api/policies/%2F/exchange-" + suffix,
@@ -110,8 +111,8 @@ class BridgeInteropIT {
         put(
                 here,
                 "/api/policies/%2F/queue-" + suffix,
-                "{'pattern':'^queue." + suffix + "','apply-to':'queues','priority':1,'definition':{" + link + ","
-                        + MIRRORED + "}}");
+                "{'pattern':'^queue." + suffix + "','apply-to':'queues','priority':1,'definition':{" + link + mirrored
+                        + "}}");
     }
 
     private static void awaitRunning(BrokerCluster cluster, String list, String state, int count) {

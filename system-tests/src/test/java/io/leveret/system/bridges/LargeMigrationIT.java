@@ -125,6 +125,18 @@ class LargeMigrationIT {
         tell("compared");
     }
 
+    /** The queue is empty, but nobody can know that. */
+    private void refusesWhileAQueueIsDown() throws Exception {
+        try (Connection connection = rabbit.connect(3)) {
+            connection.createChannel().queueDeclare("unmirrored", true, false, false, Map.of());
+        }
+        rabbit.kill(3);
+        migrate.awaitRefusal("'unmirrored' in vhost '/' (NOT_FOUND", "finish", "--ignore-clients");
+        rabbit.launch(3);
+        rabbit.awaitUsable(3);
+        tell("refused while a queue was down");
+    }
+
     private void move(BrokerCluster from, BrokerCluster to, Callable<String> start) throws Exception {
         History history = new History();
         List<String> work = List.of(WORK);
@@ -158,6 +170,9 @@ class LargeMigrationIT {
             soon().until(() -> channel.messageCount(FULL) == ROOM);
             // Duplicates of the working queue may still come.
             channel.basicConsume(WORK, true, new DefaultConsumer(channel));
+            if (from == rabbit) {
+                refusesWhileAQueueIsDown();
+            }
             migrate.awaitFinish("finish");
         }
         tell("finished, after " + history.confirmed() + " confirms of the working queue");

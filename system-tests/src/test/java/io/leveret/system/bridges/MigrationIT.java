@@ -94,7 +94,9 @@ class MigrationIT {
 
     @Test
     void clientsAndBacklogMoveWithoutALoss() throws Exception {
-        rabbit.policy("mirrored", "^migration", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
+        if (rabbit.canMirror()) {
+            rabbit.policy("mirrored", "^migration", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
+        }
         publishBacklog();
         History history = new History();
         List<String> queues = List.of(WORK);
@@ -119,6 +121,7 @@ class MigrationIT {
         await("the old publisher has its answers").atMost(PATIENCE).until(oldPublisher::isAnswered);
         oldPublisher.close();
 
+        long begin = System.nanoTime();
         migrate("drain");
         awaitMoved(MESSAGES / 10);
         int leader = leveret.leader(BACKLOG);
@@ -133,6 +136,9 @@ class MigrationIT {
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> leveret.ctl(1, "migrate", "finish").code() == 0);
+        System.out.printf(
+                "%d messages moved in %d s%n",
+                MESSAGES, Duration.ofNanos(System.nanoTime() - begin).toSeconds());
         await("all have arrived").atMost(PATIENCE).until(() -> newPublisher.isAnswered() && history.missing() == 0);
         newPublisher.close();
         newConsumer.close();

@@ -202,6 +202,11 @@ public final class RabbitMqCluster extends BrokerCluster {
                 .until(() -> isUsable(node));
     }
 
+    /** RabbitMQ 4 has no mirrored queues, and refuses their policies. */
+    public boolean canMirror() throws Exception {
+        return get("/api/overview").path("rabbitmq_version").asString().startsWith("3.");
+    }
+
     /** The HTTP API of the first node, with user and password. */
     public String apiUrl() {
         return "http://guest:guest@" + host(1) + ":" + ports.get(0).http();
