@@ -3,10 +3,13 @@ package io.leveret.admin.migration;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.form.FormAction;
 import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
 import java.util.List;
@@ -79,12 +82,7 @@ class MigrationPages {
                     commands.apply(MigrationMutations.back());
                     yield "Messages now flow back to the source cluster.";
                 }
-                default -> {
-                    commands.apply(MigrationMutations.finish(force, isIgnoringClients));
-                    yield force
-                            ? "The migration is ended. Messages may be left behind."
-                            : "The migration is finished. The cluster that was left is empty. Stop it now.";
-                }
+                default -> finish(MigrationMutations.finish(force, isIgnoringClients), flash);
             };
             flash.addFlashAttribute("done", done);
         } catch (BrokerRefusedException refused) {
@@ -97,5 +95,20 @@ class MigrationPages {
             }
         }
         return "redirect:/migration";
+    }
+
+    private String finish(Mutation step, RedirectAttributes flash) {
+        MigrationReport report = Json.view(Json.parse(commands.apply(step).body()), MigrationReport.class);
+        List<String> notMoved = report.findings().stream()
+                .filter(each -> each.result().equals(MigrationFinding.IMPOSSIBLE))
+                .map(each ->
+                        (each.vhost() == null ? "" : each.name() + " in vhost " + each.vhost() + ": ") + each.note())
+                .toList();
+        if (!notMoved.isEmpty()) {
+            flash.addFlashAttribute("unfinished", "Some definitions did not move: " + String.join("; ", notMoved));
+        }
+        return report.doubt() == null
+                ? "The migration is finished. The cluster that was left is empty. Stop it now."
+                : "The migration is ended. Keep the data of the cluster that was left: " + report.doubt() + ".";
     }
 }

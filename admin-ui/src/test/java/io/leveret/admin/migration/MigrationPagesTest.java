@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.view.MigrationFinding;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -54,5 +55,24 @@ class MigrationPagesTest extends WithoutBrowserTest {
                 .singleElement()
                 .satisfies(change -> assertThat(change.body()).contains("\"pattern\":\"^o\""));
         assertThat(get("/migration").body()).contains("These queues are being drained.");
+    }
+
+    @Test
+    void finishSaysWhatDidNotMoveAndIsSureOnlyWithAProof() throws Exception {
+        var finding =
+                new MigrationFinding("shovel", "/", "out", MigrationFinding.IMPOSSIBLE, "amqp10 is not supported");
+        logIn("guest", "pw");
+
+        assertThat(finish(Map.of("findings", List.of(finding), "empty", true)))
+                .contains("Stop it now", "out in vhost /: amqp10 is not supported");
+        assertThat(finish(Map.of("findings", List.of())))
+                .contains("Keep the data", "older release")
+                .doesNotContain("Stop it now");
+    }
+
+    private String finish(Map<String, Object> report) throws Exception {
+        NODE.on("DELETE /migration", request -> FakeNode.json(200, report));
+        post("/migration", Map.of("_csrf", token(get("/migration").body()), "do", "finish"));
+        return get("/migration").body();
     }
 }

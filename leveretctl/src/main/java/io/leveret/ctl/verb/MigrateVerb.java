@@ -261,11 +261,11 @@ final class MigrateVerb {
             }
         }
         String added = count(report, MigrationFinding.DIFFERENT) + " shovels and upstreams added.";
-        if (report.left() == null) {
+        if (report.doubt() == null) {
             call.say("The migration is finished, with " + added + " The cluster that was left is empty. Stop it now.");
         } else {
             call.print("The migration is ended, with " + added + " Keep the data of the cluster that was left: "
-                    + report.left() + ".");
+                    + report.doubt() + ".");
         }
     }
 }

@@ -52,6 +52,15 @@ class MixedClusterTest extends CtlTest {
     }
 
     @Test
+    void anOlderNodeEndsAMigrationWithoutAProof() {
+        answers.put("DELETE /migration", "200 {\"findings\":[]}");
+
+        assertThat(run("migrate", "finish").out())
+                .contains("Keep the data", "older release")
+                .doesNotContain("is empty");
+    }
+
+    @Test
     void anOlderNodeMayLackACommand() {
         version = 1;
         assertThat(run("set_cluster_name", "x").err()).contains("earlier release");

@@ -216,8 +216,7 @@ class PeersTest {
                     "/node/listeners",
                     "[{\"node\":\"" + peer + "\",\"protocol\":\"amqp\",\"ip_address\":\"::\",\"port\":5672}]");
         }
-        ClusterView cluster = cluster();
-        assertThat(OverviewResource.listeners(cluster, cluster.image()))
+        assertThat(OverviewResource.listeners(cluster()))
                 .extracting(ListenerView::node)
                 .containsExactly("a", "b", "c");
     }
@@ -244,8 +243,7 @@ class PeersTest {
                 "[{\"node\":\"c\",\"protocol\":\"amqp\",\"ip_address\":\"::\",\"port\":5672}]");
         bothAsked.countDown();
         servers.get(PEERS.get(0)).stop(0);
-        ClusterView cluster = cluster();
-        assertThat(OverviewResource.listeners(cluster, cluster.image()))
+        assertThat(OverviewResource.listeners(cluster()))
                 .extracting(ListenerView::node)
                 .containsExactly("a", "c");
     }

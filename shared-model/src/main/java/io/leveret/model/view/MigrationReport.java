@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the size of their bodies
  * @param diskFree the free disk space of the node here that has the least, in bytes; each copy of a queue needs its own
  * @param test what happened to the test message; null when none was sent
+ * @param empty true after a finish with its proof. A node of release 0.3.0 makes none
  * @param left after a forced finish: what may still be at the cluster that was left
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -21,4 +22,13 @@ public record MigrationReport(
         @Nullable Long bytes,
         @JsonProperty("disk_free") @Nullable Long diskFree,
         @Nullable String test,
-        @Nullable String left) {}
+        @Nullable Boolean empty,
+        @Nullable String left) {
+    /** After a finish: why the data of the cluster that was left must be kept; null if it is proved to be empty. */
+    public @Nullable String doubt() {
+        if (Boolean.TRUE.equals(empty)) {
+            return null;
+        }
+        return left == null ? "the node runs an older release, which does not prove that nothing is left" : left;
+    }
+}

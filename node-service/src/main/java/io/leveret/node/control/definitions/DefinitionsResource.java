@@ -1,18 +1,14 @@
 package io.leveret.node.control.definitions;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
-import io.leveret.node.cluster.metadata.ClusterNode;
-import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.Resources;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,18 +42,7 @@ public final class DefinitionsResource {
     }
 
     private List<ImportProgress> importsOfAllNodes() {
-        MetadataStore store = resources.scope().store();
-        List<NodeName> others = store.cluster().nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(node -> !node.equals(store.localNode()))
-                .toList();
-        List<ImportProgress> all = new ArrayList<>(underWay.values());
-        for (JsonNode told :
-                resources.cluster().glances(others, "/node/imports").values()) {
-            told.forEach(each -> all.add(Json.convert(each, ImportProgress.class)));
-        }
-        return all;
+        return resources.cluster().ofAllNodes(underWay.values(), "/node/imports", ImportProgress.class);
     }
 
     private Answer exportVhost(ControlRequest request) {

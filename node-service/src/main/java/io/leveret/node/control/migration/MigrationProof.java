@@ -97,7 +97,7 @@ final class MigrationProof {
     Answer whenEmpty(Migration migration, boolean isIgnoringClients, Function<MigrationView, Answer> end) {
         // While messages are left the bridges stay open, because a requeue counts against a delivery limit.
         refuseFor(objection(status.view(migration, false), isIgnoringClients));
-        List<NodeName> others = status.otherNodes();
+        List<NodeName> others = resources.cluster().others();
         follow();
         others.forEach(each -> tell(each, "POST", FOLLOW));
         long begin = clock.nanoTime();
@@ -147,7 +147,9 @@ final class MigrationProof {
                 .status();
         if (answer >= 300) {
             throw unfinished(
-                    answer == 404 ? "node " + node + " runs an older release" : "node " + node + " answers " + answer);
+                    answer == 404
+                            ? "node " + node + " runs an older release. Upgrade it first"
+                            : "node " + node + " answers " + answer);
         }
     }
 

@@ -131,6 +131,7 @@ public final class MigrationResource {
                 sum(found.queues, "message_bytes"),
                 leastDiskFree(),
                 test,
+                null,
                 null);
     }
 
@@ -337,7 +338,7 @@ public final class MigrationResource {
         view.faults()
                 .forEach(each ->
                         findings.add(new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, each)));
-        return Answer.of(new MigrationReport(findings, null, null, null, null, left));
+        return Answer.of(new MigrationReport(findings, null, null, null, null, left == null, left));
     }
 
     /** Those of the start count, too, because an operator may have had to delete them there to stop their consumers. */

@@ -1,6 +1,5 @@
 package io.leveret.node.control.migration;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MigrationView;
@@ -16,9 +15,7 @@ import io.leveret.node.bridge.migration.Migrations;
 import io.leveret.node.bridge.migration.SourceClusterApi;
 import io.leveret.node.broker.definitions.Migration;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Answer;
-import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.migration.Remainder.Left;
 import io.leveret.node.control.resource.Resources;
@@ -33,7 +30,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** How far a migration is: the bridges of all nodes, beside what is left to move. */
 final class MigrationStatus {
@@ -95,22 +91,6 @@ final class MigrationStatus {
         return bridges().migrationRounds().faults();
     }
 
-    List<NodeName> otherNodes() {
-        return resources.cluster().image().nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(name -> !name.equals(resources.scope().store().localNode()))
-                .toList();
-    }
-
-    private <T> List<T> ofAllNodes(List<T> own, String path, Class<T> type) {
-        List<T> all = new ArrayList<>(own);
-        for (JsonNode answer : resources.cluster().glances(otherNodes(), path).values()) {
-            answer.forEach(each -> all.add(Json.MAPPER.treeToValue(each, type)));
-        }
-        return all;
-    }
-
     /**
      * Asks all nodes and the other cluster.
      *
@@ -126,7 +106,9 @@ final class MigrationStatus {
             remainder = migration.isBack()
                     ? RemainderHere.find(resources.cluster())
                     : new RemainderThere(migration, other, bridges().connections(), isProof)
-                            .find(() -> ofAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
+                            .find(() -> resources
+                                    .cluster()
+                                    .ofAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
         } catch (MigrationException e) {
             error = e.getMessage();
         }
@@ -138,14 +120,16 @@ final class MigrationStatus {
                 error,
                 rows(migration, remainder.queues(), error),
                 remainder.clients(),
-                ofAllNodes(faults(), "/node/migration/faults", String.class));
+                resources.cluster().ofAllNodes(faults(), "/node/migration/faults", String.class));
     }
 
     /** One row for each queue that has a bridge, or is at the side that gives. */
     private List<MovingQueue> rows(Migration migration, List<Left> left, @Nullable String error) {
         ClusterImage image = resources.cluster().image();
         Map<List<String>, MovingQueue> links = new HashMap<>();
-        ofAllNodes(links(), "/node/migration", MovingQueue.class)
+        resources
+                .cluster()
+                .ofAllNodes(links(), "/node/migration", MovingQueue.class)
                 .forEach(each -> links.put(List.of(each.vhost(), each.name()), each));
         for (Plans.Failure each : Plans.of(image, List.of(new Migrations())).failures()) {
             Plans.Subject queue = each.subject();

@@ -1,18 +1,14 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.view.BridgeSummary;
 import io.leveret.node.bridge.Bridges;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Answer;
-import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
 
 /** How many shovels, federation links and migration bridges are down or blocked. */
 public final class BridgeResource {
@@ -32,20 +28,12 @@ public final class BridgeResource {
 
     private Collection<BridgeSummary> all() {
         Bridges bridges = resources.scope().bridges();
-        List<BridgeSummary> all = new ArrayList<>(bridges.summaries());
-        bridges.unplanned().forEach(kind -> all.add(new BridgeSummary(kind.word(), 1, 1, 0)));
         // The overview asks, which a silent node should not delay in a cluster without bridges.
-        if (bridges.areAnyPlanned()) {
-            NodeName self = resources.scope().store().localNode();
-            List<NodeName> others = resources.scope().store().cluster().nodes().values().stream()
-                    .filter(each -> each.canHoldQueues() && !each.name().equals(self))
-                    .map(ClusterNode::name)
-                    .toList();
-            for (JsonNode answer :
-                    resources.cluster().glances(others, "/node/bridges").values()) {
-                answer.forEach(each -> all.add(Json.convert(each, BridgeSummary.class)));
-            }
-        }
+        List<BridgeSummary> all = new ArrayList<>(
+                bridges.areAnyPlanned()
+                        ? resources.cluster().ofAllNodes(bridges.summaries(), "/node/bridges", BridgeSummary.class)
+                        : bridges.summaries());
+        bridges.unplanned().forEach(kind -> all.add(new BridgeSummary(kind.word(), 1, 1, 0)));
         Map<String, BridgeSummary> byKind = new LinkedHashMap<>();
         all.forEach(each -> byKind.merge(each.kind(), each, BridgeSummary::plus));
         return byKind.values();

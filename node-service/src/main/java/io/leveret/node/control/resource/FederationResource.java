@@ -10,12 +10,10 @@ import io.leveret.node.bridge.federation.Federation;
 import io.leveret.node.bridge.federation.FederationLink;
 import io.leveret.node.bridge.federation.FederationReport;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.view.ClusterView;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /** The states of the federation links. Parameters and policies define them. */
 public final class FederationResource {
@@ -75,15 +72,8 @@ public final class FederationResource {
         if (plans.byTask().isEmpty()) {
             return links;
         }
-        List<FederationLinkView> running = new ArrayList<>(here());
-        List<NodeName> others = image.nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(name -> !name.equals(resources.scope().store().localNode()))
-                .toList();
-        for (JsonNode answer : cluster.glances(others, "/node/federation-links").values()) {
-            answer.forEach(each -> running.add(Json.convert(each, FederationLinkView.class)));
-        }
+        List<FederationLinkView> running =
+                cluster.ofAllNodes(here(), "/node/federation-links", FederationLinkView.class);
         Map<String, FederationLinkView> byId = running.stream()
                 .collect(Collectors.toMap(FederationLinkView::id, each -> each, (first, second) -> first));
         plans.byTask().forEach((task, plan) -> {

@@ -1,10 +1,8 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.Window;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
@@ -36,17 +34,14 @@ public final class MetricHistoryResource {
 
     private Answer everywhere(ControlRequest request) {
         MetricHistoryView past = here(request);
-        NodeName self = resources.scope().store().localNode();
-        List<NodeName> others = resources.scope().store().cluster().nodes().values().stream()
-                .filter(node -> node.isLive() && !node.name().equals(self))
-                .map(ClusterNode::name)
-                .toList();
+
         String path = PercentEncoding.path("node", "past", request.part("kind"))
                 + request.query().entrySet().stream()
                         .map(each ->
                                 PercentEncoding.encode(each.getKey()) + "=" + PercentEncoding.encode(each.getValue()))
                         .collect(Collectors.joining("&", "?", ""));
-        for (JsonNode answer : resources.cluster().glances(others, path).values()) {
+        for (JsonNode answer :
+                resources.cluster().glances(resources.cluster().others(), path).values()) {
             past = past.with(Json.convert(answer, MetricHistoryView.class), kind(request));
         }
         return Answer.of(past);

@@ -23,18 +23,15 @@ import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.runtime.SerialExecutor;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Moves, dead-letters and requeues the messages of a queue: see docs/operating/management-ui.md. */
 public final class MoveResource {
@@ -168,11 +165,9 @@ public final class MoveResource {
     /** Asks every node, because a move stays on its node when the leader moves away. The newest comes first. */
     private List<MoveView> all(ControlRequest request, Delegation nodes) {
         QueueName name = nodes.queue(readable(request)).queue();
-        List<MoveView> all = new ArrayList<>(resources.scope().moves().from(name));
-        for (JsonNode told :
-                resources.cluster().glances(nodes.others(), localPath(request)).values()) {
-            told.forEach(each -> all.add(Json.convert(each, MoveView.class)));
-        }
+        List<MoveView> all = resources
+                .cluster()
+                .ofAllNodes(resources.scope().moves().from(name), localPath(request), MoveView.class);
         all.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
         return all;
     }

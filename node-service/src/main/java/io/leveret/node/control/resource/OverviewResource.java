@@ -1,6 +1,5 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
@@ -12,7 +11,6 @@ import io.leveret.node.cluster.metadata.NodeLoad;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
-import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
@@ -97,7 +95,7 @@ public final class OverviewResource {
                         totals.consumers()),
                 0,
                 scope.store().localNode().value(),
-                isPlain ? List.of() : listeners(cluster, image),
+                isPlain ? List.of() : listeners(cluster),
                 List.of());
     }
 
@@ -124,18 +122,8 @@ public final class OverviewResource {
     }
 
     /** The listeners of the nodes that answer. */
-    public static List<ListenerView> listeners(ClusterView cluster, ClusterImage image) {
-        List<ListenerView> list = new ArrayList<>(cluster.scope().listeners().open());
-        NodeName self = cluster.scope().store().localNode();
-        List<NodeName> others = image.nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(node -> !node.equals(self))
-                .toList();
-        cluster.glances(others, "/node/listeners")
-                .values()
-                .forEach(told -> told.forEach(each -> list.add(Json.convert(each, ListenerView.class))));
-        return list;
+    public static List<ListenerView> listeners(ClusterView cluster) {
+        return cluster.ofAllNodes(cluster.scope().listeners().open(), "/node/listeners", ListenerView.class);
     }
 
     private List<NodeView> nodes(ControlRequest request) {

@@ -1,6 +1,5 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.ShovelView;
@@ -9,12 +8,9 @@ import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.bridge.shovel.ShovelReport;
 import io.leveret.node.bridge.shovel.StaticShovels;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.http.ControlRefusal;
-import io.leveret.node.control.http.Json;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +18,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** The shovels of the cluster: dynamic ones from parameters, and static ones from the configurations of nodes. */
 final class ShovelList {
@@ -64,7 +59,7 @@ final class ShovelList {
         ClusterImage image = resources.cluster().image();
         Map<Key, ShovelView> dynamic = new HashMap<>();
         Map<Key, ShovelView> fixed = new TreeMap<>();
-        for (ShovelView each : ofAllNodes(image)) {
+        for (ShovelView each : resources.cluster().ofAllNodes(here(), "/node/shovels", ShovelView.class)) {
             (each.definedIn() == null ? dynamic : fixed)
                     .merge(Key.of(each), each, (first, second) -> first.node() == null ? second : first);
         }
@@ -80,21 +75,6 @@ final class ShovelList {
         fixed.values().stream()
                 .filter(each -> which.test(new VhostName(each.vhost())))
                 .forEach(shovels::add);
-        return shovels;
-    }
-
-    private Collection<ShovelView> ofAllNodes(ClusterImage image) {
-        NodeName self = resources.scope().store().localNode();
-        List<NodeName> others = image.nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(name -> !name.equals(self))
-                .toList();
-        List<ShovelView> shovels = new ArrayList<>(here());
-        for (JsonNode answer :
-                resources.cluster().glances(others, "/node/shovels").values()) {
-            answer.forEach(each -> shovels.add(Json.convert(each, ShovelView.class)));
-        }
         return shovels;
     }
 

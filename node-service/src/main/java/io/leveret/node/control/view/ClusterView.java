@@ -287,6 +287,24 @@ public final class ClusterView {
         return glances(List.of(node), path).get(node);
     }
 
+    /** The live nodes besides this one. */
+    public List<NodeName> others() {
+        return scope.store().cluster().nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(ClusterNode::name)
+                .filter(name -> !name.equals(scope.store().localNode()))
+                .toList();
+    }
+
+    /** This node's items, and then those that the other nodes list at the path. Nodes that do not answer soon are left out. */
+    public <T> List<T> ofAllNodes(Collection<T> own, String path, Class<T> type) {
+        List<T> all = new ArrayList<>(own);
+        for (JsonNode answer : glances(others(), path).values()) {
+            answer.forEach(each -> all.add(Json.convert(each, type)));
+        }
+        return all;
+    }
+
     /** Like {@link #glance}, for several nodes at once. Nodes that do not answer soon are left out. */
     public Map<NodeName, JsonNode> glances(Collection<NodeName> nodes, String path) {
         List<NodeName> order = List.copyOf(nodes);
