@@ -131,7 +131,7 @@ class LargeMigrationIT {
             connection.createChannel().queueDeclare("unmirrored", true, false, false, Map.of());
         }
         rabbit.kill(3);
-        migrate.awaitRefusal("'unmirrored' in vhost '/' (NOT_FOUND", "finish", "--ignore-clients");
+        migrate.awaitRefusal("'unmirrored' in vhost '/' (its node is down)", "finish", "--ignore-clients");
         rabbit.launch(3);
         rabbit.awaitUsable(3);
         tell("refused while a queue was down");

@@ -34,7 +34,7 @@ final class RemainderThere {
     private static final String CONNECTIONS = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
             + "name,client_properties.connection_name,client_properties.product";
     private static final String QUEUES =
-            "/api/queues?columns=vhost,name,type,exclusive,auto_delete,messages_unacknowledged,messages_details.rate";
+            "/api/queues?columns=vhost,name,type,state,exclusive,auto_delete,messages_unacknowledged,messages_details.rate";
     private static final String EXCHANGES = "/api/exchanges?columns=vhost,name,type,messages_delayed";
     private static final String VHOST = "vhost";
     private static final String NAME = "name";
@@ -72,21 +72,29 @@ final class RemainderThere {
     }
 
     private List<Left> ask(String vhost, List<JsonNode> queues, boolean hasClients) {
-        List<String> names = queues.stream().map(each -> text(each, NAME)).toList();
+
         try (RemoteQueues asked = RemoteQueues.open(
                 connections, Migrations.addresses(migration, new VhostName(vhost)), MigrationLink.CONNECTION_NAME)) {
-            Map<String, Length> lengths = asked.lengths(names);
+            Map<String, Length> lengths = asked.lengths(queues.stream()
+                    .filter(each -> !isDown(each))
+                    .map(each -> text(each, NAME))
+                    .toList());
             List<Left> left = new ArrayList<>();
             for (JsonNode each : queues) {
-                Length length = Objects.requireNonNull(lengths.get(text(each, NAME)));
+                Length length = lengths.getOrDefault(text(each, NAME), Length.unknown("its node is down"));
                 left.add(isProof ? proven(asked, each, length, hasClients) : left(each, length));
             }
             return left;
         } catch (BridgeException | IllegalArgumentException e) {
-            return names.stream()
-                    .map(each -> Left.unknown(vhost, each, e.getMessage()))
+            return queues.stream()
+                    .map(each -> Left.unknown(vhost, text(each, NAME), e.getMessage()))
                     .toList();
         }
+    }
+
+    /** RabbitMQ would take a minute to refuse the question for each such queue. */
+    private static boolean isDown(JsonNode queue) {
+        return text(queue, "state").equals("down");
     }
 
     private static Left left(JsonNode queue, Length length) {
