@@ -112,6 +112,10 @@ class BridgeLimitsTest {
         });
     }
 
+    private static void awaitSummary(String counts) {
+        soon().untilAsserted(() -> assertThat(node.get("/bridges").body()).contains("\"kind\":\"shovel\"," + counts));
+    }
+
     private void queue(String name, Map<String, Object> arguments, int messages) throws Exception {
         channel.queueDeclare(name, true, false, false, arguments);
         for (int i = 0; i < messages; i++) {
@@ -139,7 +143,7 @@ class BridgeLimitsTest {
         shovel(uri(source), uri(target), Map.of("dest-queue", "to"));
 
         awaitBlocked("is full");
-        assertThat(node.get("/bridges").body()).contains("\"kind\":\"shovel\",\"total\":1,\"down\":0,\"blocked\":1");
+        awaitSummary("\"total\":1,\"down\":0,\"blocked\":1");
 
         assertThat(take("to", 20))
                 .containsExactlyInAnyOrderElementsOf(
@@ -210,7 +214,7 @@ class BridgeLimitsTest {
     void aPredeclaredQueueIsAwaitedAndNotDeclared() throws Exception {
         shovel(remote(), uri("here"), Map.of("dest-queue", "to", "src-predeclared", true, "dest-predeclared", false));
         soon().until(() -> status().path("reason").asString("").contains("predeclared queue 'from' does not exist"));
-        assertThat(node.get("/bridges").body()).contains("\"kind\":\"shovel\",\"total\":1,\"down\":1");
+        awaitSummary("\"total\":1,\"down\":1");
 
         queue("from", Map.of(), 1);
 

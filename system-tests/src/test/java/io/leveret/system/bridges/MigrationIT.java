@@ -107,7 +107,8 @@ class MigrationIT {
         awaitConfirms(history);
 
         assertThat(migrate("check", "--from", rabbit.apiUrl())).contains("Everything can move");
-        assertThat(migrate("start", "--from", rabbit.apiUrl())).contains("a test message has come through");
+        assertThat(migrate("start", "--from", rabbit.apiUrl()))
+                .contains("The definitions are imported", "test message has come through");
         leveret.awaitInSync(BACKLOG, 2);
         assertThat(migrate("status")).contains("clients are still connected");
 

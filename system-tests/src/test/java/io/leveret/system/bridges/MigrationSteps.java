@@ -62,6 +62,19 @@ record MigrationSteps(Cluster leveret, RabbitMqCluster rabbit, Certificates cert
         soon().untilAsserted(() -> assertThat(run(words)).contains("is empty"));
     }
 
+    /** The figure includes what a bridge holds, which a turn of the migration would requeue and so duplicate. */
+    void awaitLeft(String queue, long count) {
+        soon().untilAsserted(() ->
+                assertThat(row(queue).path("left").asLong(-1)).as(queue).isEqualTo(count));
+    }
+
+    void awaitNoneLeft() {
+        soon().untilAsserted(() -> assertThat(
+                        leveret.get("/api/migration").path("queues").values())
+                .allSatisfy(each ->
+                        assertThat(each.path("left").asLong(-1)).as("%s", each).isZero()));
+    }
+
     JsonNode row(String queue) throws Exception {
         return leveret.get("/api/migration").path("queues").values().stream()
                 .filter(each -> each.path("name").asString().equals(queue))

@@ -126,7 +126,7 @@ class StrictRabbitIT {
         }
         assertThat(migrate.run("check", "--from", migrate.api())).contains("has no statistics");
         migrate.start(1);
-        assertThat(migrate.row("orders").path("left").asLong()).isEqualTo(80);
+        migrate.awaitLeft("orders", 80);
         fill(leveret, "orders", limited, 80);
         fill(rabbit, "later", Map.of(), 50);
         migrate.awaitRefusal("146 messages are left", "finish", "--ignore-clients");
@@ -152,6 +152,7 @@ class StrictRabbitIT {
 
         awaitLength(rabbit, "auto-delete", 0);
 
+        migrate.awaitNoneLeft();
         migrate.run("back");
         fill(leveret, "new", Map.of(), 5);
         migrate.awaitRefusal("messages are left", "finish", "--ignore-clients");
@@ -159,6 +160,7 @@ class StrictRabbitIT {
         awaitLength(rabbit, "orders", 80);
         awaitLength(rabbit, "new", 5);
         awaitLength(rabbit, "later", 50);
+        migrate.awaitNoneLeft();
 
         migrate.run("start");
         migrate.run("drain");
@@ -215,6 +217,7 @@ class StrictRabbitIT {
         migrate.start(1);
         migrate.run("drain", "^migrated$");
         awaitLength(leveret, "migrated", sent.size());
+        migrate.awaitLeft("migrated", 0);
         migrate.run("back");
         migrate.run("drain", "^migrated$");
         compare(rabbit, "migrated", sent);

@@ -221,7 +221,7 @@ public final class RabbitMqCluster extends BrokerCluster {
                         "http://" + host(node) + ":" + ports.get(node - 1).http() + path,
                         method,
                         body,
-                        ANSWERED_WITHIN);
+                        count == 1 ? Duration.ofMinutes(1) : ANSWERED_WITHIN);
             } catch (IOException e) {
                 failure = e;
             }
