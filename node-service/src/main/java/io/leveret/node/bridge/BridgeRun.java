@@ -65,6 +65,9 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     private boolean isPaused;
     private volatile boolean isClosed;
     private @Nullable String heldUpFor;
+    /** Shown while nothing worse is wrong. */
+    private @Nullable String notice;
+
     private boolean hasMoved;
     private int refusals;
     /** So many messages had come when definitions were read at the source: these have their queues. */
@@ -130,7 +133,8 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
                 new Transfer(plan().ackMode(), most == SourceSettings.QUEUE_LENGTH ? opened[0].messages() : most, this);
 
         LOG.info("{} runs, from {} to {}", plan().shown(), from, to);
-        progress.running(from, to, fault == null ? ignored(from, to) : fault);
+        notice = ignored(from, to);
+        progress.running(from, to, fault == null ? notice : fault);
         if (isPaused) {
             progress.idle(true);
             askDemand(true);
@@ -147,7 +151,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         if (names.isEmpty()) {
             return null;
         }
-        String fault = "the URI has an invalid " + String.join(" and ", names) + ", so the default applies";
+        String fault = "the URI has an invalid " + String.join(" and ", names) + ", which is ignored";
         LOG.warn("{}: {}", plan().shown(), fault);
         return fault;
     }
@@ -188,7 +192,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             progress.behind(waiting + lag.underWay(), lag.sample(now, waiting));
             if (--secondsToDefinitions == 0) {
                 String fault = followDefinitions();
-                progress.fault(fault);
+                progress.fault(fault == null ? notice : fault);
                 secondsToDefinitions = fault == null ? DEFINITIONS_SECONDS : DEFINITIONS_SECONDS_MAX;
             }
             timers.schedule(() -> here(it -> measureLag()), LAG_NANOS);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,7 @@ public record BrokerAddress(
         try {
             HostUri parts = HostUri.parse(uri);
             Map<String, String> options = new HashMap<>(parts.options());
+            List<String> mechanisms = mechanisms(options);
             invalid(options).forEach(options::remove);
             boolean isSecure = parts.scheme().equals("amqps");
             ClientTls tls = ClientTls.of(options, false);
@@ -96,7 +98,7 @@ public record BrokerAddress(
                     vhostName(),
                     Objects.requireNonNullElse(parts.user(), GUEST),
                     Objects.requireNonNullElse(parts.password(), GUEST),
-                    mechanisms(options),
+                    mechanisms,
                     Math.min(SHORT_MAX, number(options, "heartbeat", HEARTBEAT_SECONDS)),
                     number(options, "channel_max", 0),
                     number(options, "frame_max", 0),
@@ -109,7 +111,7 @@ public record BrokerAddress(
         }
     }
 
-    /** The query parameters whose values are invalid, so that their defaults apply. */
+    /** The query parameters whose values are invalid, and so ignored. */
     List<String> ignoredOptions() {
         try {
             return isLocal ? List.of() : invalid(HostUri.parse(uri).options());
@@ -127,9 +129,12 @@ public record BrokerAddress(
     }
 
     private static List<String> mechanisms(Map<String, String> options) {
-        return List.of(options.getOrDefault("auth_mechanism", "plain amqplain")
-                .toUpperCase(Locale.ROOT)
-                .split(" ", -1));
+        List<String> known = Stream.of(options.getOrDefault("auth_mechanism", "")
+                        .toUpperCase(Locale.ROOT)
+                        .split(" ", -1))
+                .filter(ClientSettings.MECHANISMS::contains)
+                .toList();
+        return known.isEmpty() ? List.of("PLAIN", "AMQPLAIN") : known;
     }
 
     private static int number(Map<String, String> options, String name, int otherwise) throws InvalidAddressException {

@@ -67,10 +67,12 @@ final class LocalTarget implements Target, Publisher {
         private final long tag;
         private final Message message;
         private final int kib;
+        final boolean isRetry;
         private final List<QueueHandle> refusing = new ArrayList<>();
         private int left;
 
-        Unanswered(long tag, Routed routed, int kib) {
+        Unanswered(long tag, Routed routed, int kib, boolean isRetry) {
+            this.isRetry = isRetry;
             this.tag = tag;
             this.message = routed.message();
             this.kib = kib;
@@ -115,9 +117,9 @@ final class LocalTarget implements Target, Publisher {
             listener().blocked(true);
             broker.executor().schedule(this::checkAlarm, ALARM_CHECK_NANOS);
         }
+        Routed again = refused.remove(tag);
         Routed routed;
         try {
-            Routed again = refused.remove(tag);
             // A queue may have been deleted to be declared with more room.
             routed = again != null && again.queues().stream().noneMatch(QueueHandle::isDeleted)
                     ? again
@@ -146,7 +148,8 @@ final class LocalTarget implements Target, Publisher {
             Interruption.keep();
             return;
         }
-        broker.executor().execute(() -> publish(new Unanswered(tag, routed, kib), routed.queues(), isRepeated));
+        Unanswered publish = new Unanswered(tag, routed, kib, again != null);
+        broker.executor().execute(() -> publish(publish, routed.queues(), isRepeated));
     }
 
     private Routed destinations(long tag, Message message) {
@@ -211,7 +214,11 @@ final class LocalTarget implements Target, Publisher {
             return;
         }
         Unanswered publish = attempt.publish();
-        if (!isConfirmed) {
+        // A deleted queue confirms what it drops. A held message is then routed again, like those behind it.
+        if (!isConfirmed
+                || (publish.isRetry
+                        && plan.to().queue() == null
+                        && attempt.queue().isDeleted())) {
             publish.refusing.add(attempt.queue());
         }
         if (--publish.left > 0) {
@@ -223,7 +230,6 @@ final class LocalTarget implements Target, Publisher {
             String queue = publish.refusing.get(0).name().value();
             listener().refused(List.of(publish.tag), "queue '" + queue + "' is full, or has no leader", true);
         } else if (plan.to().queue() != null && attempt.queue().isDeleted()) {
-            // A deleted queue confirms what it drops.
             listener().ended("there is no queue '" + plan.to().queue() + "' any more");
         } else {
             listener().confirmed(List.of(publish.tag));

@@ -81,16 +81,15 @@ final class QueueDeclarations {
     private CompletionStage<DeclaredQueue> declare(QueueDeclaration asked, String owner, int left) {
         QueueHandle before = services.queues().find(name(asked));
         return declareOnce(asked, owner).exceptionallyCompose(fault -> {
-            boolean isGone =
-                    !isKnown(asked) || !Objects.equals(before, services.queues().find(name(asked)));
-            return left > 1 && isNotFound(fault) && isGone
+            return left > 1 && isNotFound(fault) && isGone(name(asked), before)
                     ? declare(asked, owner, left - 1)
                     : failed(DefinitionSubmitter.asRefusal(fault));
         });
     }
 
-    private boolean isKnown(QueueDeclaration asked) {
-        return services.definitions().image().queue(name(asked)) != null;
+    private boolean isGone(QueueName name, @Nullable QueueHandle before) {
+        return services.definitions().image().queue(name) == null
+                || !Objects.equals(before, services.queues().find(name));
     }
 
     /** Compares a declaration with the queue that exists, and never creates one: then it fails with {@code ifNew}. */
@@ -177,11 +176,11 @@ final class QueueDeclarations {
      * deleted.
      */
     private CompletionStage<DeclaredQueue> unlessItEnds(QueueName name, CompletionStage<DeclaredQueue> refusal) {
+        QueueHandle before = services.queues().find(name);
         return counted(name)
-                .handle((there, fault) ->
-                        fault != null && services.definitions().image().queue(name) == null
-                                ? DefinitionSubmitter.<DeclaredQueue>failed(DefinitionSubmitter.asRefusal(fault))
-                                : refusal)
+                .handle((there, fault) -> fault != null && isGone(name, before)
+                        ? DefinitionSubmitter.<DeclaredQueue>failed(DefinitionSubmitter.asRefusal(fault))
+                        : refusal)
                 .thenCompose(answer -> answer);
     }
 

@@ -245,6 +245,8 @@ public final class QueueResource {
         resources.rights(request).readQueue(name);
         checkThere(name);
         if (request.user() == null) {
+            // Catches up, because a new queue is defined a moment before it has a handle.
+            resources.cluster().image();
             var handle = resources.scope().queues().find(name);
             if (handle == null) {
                 throw ControlRefusal.notFound();

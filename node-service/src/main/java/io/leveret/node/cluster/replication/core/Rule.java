@@ -19,7 +19,7 @@ enum Rule {
     HELLO_IS_NUMBERED,
     /** A leader listens only to the boot and generation that metadata records. */
     SESSION_NEEDS_BOOT_AND_GENERATION,
-    /** A session ends with its connection. */
+    /** A session ends with its link. */
     SESSION_ENDS_WITH_CONNECTION,
     /** Commits wait for a mirror from the moment its join is proposed. */
     PENDING_JOIN_IS_NEEDED,
