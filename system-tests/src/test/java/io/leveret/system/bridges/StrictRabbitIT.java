@@ -35,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 class StrictRabbitIT {
     private static final long SEED = Long.getLong("bridge.seed", 1);
     private static final int LARGEST = Integer.getInteger("bridge.largest", 4 << 20);
+    /** A message may take a sixteenth of the heap. */
+    private static final int HEAP_MIB = Math.max(256, 20 * (LARGEST >> 20));
+
     private static final int CHANNELS_MAX = 8;
     private static final String ALL = "{'configure':'.*','write':'.*','read':'.*'}";
 
@@ -53,7 +56,7 @@ class StrictRabbitIT {
     static void start(@TempDir Path folder) throws Exception {
         Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
         // The way back would copy the queues of other tests from a shared cluster.
-        leveret = Cluster.start("strict", 1);
+        leveret = Cluster.start("strict", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx" + HEAP_MIB + "m"));
         certificates = new Certificates(folder);
         rabbit = RabbitMqCluster.startHere(1, certificates.settings() + "channel_max = " + CHANNELS_MAX + "\n");
         migrate = new MigrationSteps(leveret, rabbit, certificates);

@@ -203,8 +203,8 @@ public final class RabbitMqCluster extends BrokerCluster {
     }
 
     /** RabbitMQ 4 has no mirrored queues, and refuses their policies. */
-    public boolean canMirror() throws Exception {
-        return get("/api/overview").path("rabbitmq_version").asString().startsWith("3.");
+    public boolean canMirror() {
+        return home == null || home.getFileName().toString().startsWith("3.");
     }
 
     /** The HTTP API of the first node, with user and password. */
