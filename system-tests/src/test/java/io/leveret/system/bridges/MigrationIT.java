@@ -7,6 +7,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
+import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.RabbitMqCluster;
@@ -94,9 +95,8 @@ class MigrationIT {
 
     @Test
     void clientsAndBacklogMoveWithoutALoss() throws Exception {
-        if (rabbit.canMirror()) {
-            rabbit.policy("mirrored", "^migration", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
-        }
+        BrokerCluster mirroring = rabbit.canMirror() ? rabbit : leveret;
+        mirroring.policy("mirrored", "^migration", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         publishBacklog();
         History history = new History();
         List<String> queues = List.of(WORK);

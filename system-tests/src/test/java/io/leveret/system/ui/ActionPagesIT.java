@@ -126,6 +126,38 @@ class ActionPagesIT {
     }
 
     @Test
+    void theOverviewTellsOfAShovelThatIsDownAndEditRepairsIt() throws Exception {
+        String shovel = "/api/parameters/shovel/%2F/chore";
+        try {
+            String value = """
+                    {"value":{"src-uri":"amqp://127.0.0.1:%d/typo","src-queue":"chore.from","dest-uri":"amqp://","dest-queue":"chore.to"}}""";
+            assertThat(cluster.api("PUT", shovel, value.formatted(cluster.amqpPort(1)))
+                            .status())
+                    .isEqualTo(201);
+            operator.opens("/");
+            operator.reads("#bridges", "1 down");
+            operator.picture("action-shovel-down");
+            operator.clicks("See why");
+            operator.reads("main", "NOT_ALLOWED", "typo");
+            operator.clicks("Edit");
+            operator.reads("main", "Edit shovel chore");
+            operator.enters("Source URI", "amqp://");
+            operator.enters("Prefetch count", "7");
+            operator.picture("action-shovel-edit");
+            operator.clicks("Save shovel");
+
+            Awaitility.await().untilAsserted(() -> {
+                assertThat(cluster.get(shovel).at("/value/src-prefetch-count").asInt(0))
+                        .isEqualTo(7);
+                assertThat(cluster.get("/api/shovels").findValuesAsString("state"))
+                        .contains("running");
+            });
+        } finally {
+            cluster.api("DELETE", shovel, "");
+        }
+    }
+
+    @Test
     void aTraceShowsAMessageThatNoQueueGets() throws Exception {
         try {
             operator.opens("/tracing");
