@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** {@code migrate}: moves a running RabbitMQ 3.x cluster to this one. */
+/** {@code migrate}: moves a running RabbitMQ cluster to this one. */
 final class MigrateVerb {
     private static final String FROM = "from";
     private static final String FILE = "file";
