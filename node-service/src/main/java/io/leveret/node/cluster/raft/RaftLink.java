@@ -40,7 +40,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -190,7 +189,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     /** Ratis closes its group after an exception in one of its threads, and tells nobody. */
     boolean hasEnded() {
         RaftServer.Division division = division();
-        return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
+        return division != null && division.getInfo().getLifeCycleState().isClosingOrClosed();
     }
 
     @Override

@@ -159,10 +159,23 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     private long step() {
-        if (raft.hasEnded() && !isClosing) {
-            removal.raftEnded();
-            return CALM_NANOS;
+        try {
+            if (!raft.hasEnded() || isClosing) {
+                return stepWithRaft();
+            }
+        } catch (IllegalStateException e) {
+            // Ratis may close its log during a step.
+            if (!raft.hasEnded()) {
+                throw e;
+            }
         }
+        if (!isClosing) {
+            removal.raftEnded();
+        }
+        return CALM_NANOS;
+    }
+
+    private long stepWithRaft() {
         for (NodeName each = reachable.poll(); each != null; each = reachable.poll()) {
             raft.reconnect(RaftPeerId.valueOf(each.value()));
         }
