@@ -109,6 +109,34 @@ groups:
             "leveretctl list_set_aside" on that node names their queues and the reason. Bring them back with
             restore_set_aside, or delete them with discard_set_aside: see docs/operating/recovery.md.
 
+      - alert: LeveretReplicationLinkDown
+        expr: leveret_standby_link_down == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} does not replicate"
+          description: >-
+            "leveretctl standby status" gives the reason. If the active cluster is lost, fail over with
+            "leveretctl standby promote": see docs/operating/active-passive.md.
+
+      - alert: LeveretReplicationLag
+        expr: leveret_standby_lag_seconds > 30
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} lags by {{ $value }} seconds"
+          description: >-
+            A failover would lose the messages of that time. "leveretctl standby status --queues" names the queues.
+
+      - alert: LeveretCopyNotComplete
+        expr: leveret_standby_complete == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} still lacks the backlog"
+          description: >-
+            It is no usable copy yet. "leveretctl standby status --queues" shows how many messages are waiting.
+
       - alert: LeveretBridgeDown
         expr: leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0
         for: 5m

@@ -34,7 +34,8 @@ class ArchitectureTest {
             "parameter",
             "shovel",
             "federation",
-            "migration");
+            "migration",
+            "standby");
 
     @Test
     void aFeatureImportsNoOtherFeature() {

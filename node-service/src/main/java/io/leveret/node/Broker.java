@@ -174,6 +174,7 @@ final class Broker implements MemberCommands.OpenBroker {
                             diskDeadline,
                             transport,
                             replicas,
+                            setAside,
                             loops,
                             clock,
                             randomness),
@@ -269,7 +270,8 @@ final class Broker implements MemberCommands.OpenBroker {
                 connections(),
                 journal,
                 parts.authenticator.attempts(),
-                parts.bridges);
+                parts.bridges,
+                parts.links);
         startReplicas(seen);
         store.addMajorityListener(new Pausing());
         await(features.announced(), "the cluster to record this node's feature flags");
@@ -296,6 +298,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         parts.amqp.start();
         parts.bridges.start();
+        parts.links.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
     }

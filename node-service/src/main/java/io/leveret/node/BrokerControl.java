@@ -93,6 +93,7 @@ final class BrokerControl {
                 parts.planner,
                 new MessageMoves(config.nodeName(), base.store(), base.clock(), figures::blockedBy),
                 parts.bridges,
+                parts.links,
                 config.shovels(),
                 new Ports(listeners(config), parts.amqp),
                 parts.events,

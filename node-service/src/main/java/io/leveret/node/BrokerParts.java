@@ -20,6 +20,7 @@ import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.CopyCalls;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.coordination.ClusterAlarms;
@@ -27,6 +28,9 @@ import io.leveret.node.coordination.ClusterPlanner;
 import io.leveret.node.coordination.ClusterUsage;
 import io.leveret.node.coordination.Evictions;
 import io.leveret.node.journal.Journal;
+import io.leveret.node.passive.LinkServer;
+import io.leveret.node.passive.LinkServices;
+import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
@@ -37,6 +41,7 @@ import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +68,7 @@ final class BrokerParts {
             DiskDeadline diskDeadline,
             PeerTransport transport,
             LocalReplicas replicas,
+            SetAside setAside,
             EventLoops loops,
             NodeClock clock,
             Randomness randomness) {}
@@ -78,6 +84,7 @@ final class BrokerParts {
     final ClusterAlarms alarms;
     final BrokerEvents events;
     final Bridges bridges;
+    final ReplicationLinks links;
     final ClusterPlanner planner = new ClusterPlanner();
 
     /** @param opened takes the parts that must be closed */
@@ -105,9 +112,18 @@ final class BrokerParts {
         permissions = new Permissions(store);
         base.replicas().deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
         ClusterUsage usage = new ClusterUsage(() -> othersWithClients(store));
+        LinkServices linked = linkServices();
+        LinkServer server = opened.add(new LinkServer(linked));
         amqp = opened.add(new AmqpServer(
                 listeners,
-                new BrokerServices(vhosts, authenticator, permissions, replies, usage, base.journal()::isCongested),
+                new BrokerServices(
+                        vhosts,
+                        authenticator,
+                        permissions,
+                        replies,
+                        usage,
+                        server::answer,
+                        base.journal()::isCongested),
                 loops,
                 clock,
                 faults));
@@ -121,6 +137,19 @@ final class BrokerParts {
         amqp.connections().publishEvents(events);
         alarms.publishEvents(events);
         bridges = opened.add(newBridges());
+        links = opened.add(new ReplicationLinks(linked));
+    }
+
+    private LinkServices linkServices() {
+        SerialExecutor loop = base.loops().next();
+        return new LinkServices(
+                base.store(),
+                new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop),
+                base.setAside(),
+                () -> amqp.connections().alarm(),
+                loop,
+                base.clock(),
+                base.randomness());
     }
 
     private Bridges newBridges() {

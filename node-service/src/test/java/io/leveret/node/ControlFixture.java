@@ -102,6 +102,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                 store, journal, transport, loops.all(), clock, quickTicks(), NodeRole.BROKER));
         replicas.recover();
+        setAside = new SetAside(folder, clock);
         BrokerParts parts = new BrokerParts(
                 new BrokerParts.Base(
                         config,
@@ -113,6 +114,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                         diskDeadline,
                         transport,
                         replicas,
+                        setAside,
                         loops,
                         clock,
                         randomness),
@@ -126,11 +128,12 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 new byte[16],
                 List.of(new VhostName("/")),
                 FirstUser.guest(PasswordHash.of("guest", new byte[4]), PasswordHash.SHA_256)));
-        setAside = new SetAside(folder, clock);
+
         replicas.sortOut(StoredMetadata.NONE, false, setAside);
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
         amqpPort = amqp.start();
         parts.bridges.start();
+        parts.links.start();
         opened.add(diskDeadline).start(faults);
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),

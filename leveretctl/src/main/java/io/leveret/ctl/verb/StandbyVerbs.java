@@ -4,6 +4,7 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
@@ -11,101 +12,223 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.definition.QueueKind;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import io.leveret.model.view.StandbyView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** The command for a cluster that follows another one. Each link is a shovel from the queue of copies over there. */
+/** The command for a passive cluster. */
 final class StandbyVerbs {
-
-    private static final String NAME = "standby";
     private static final List<String> COLUMNS = List.of(
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
+    private static final List<String> QUEUE_COLUMNS =
+            List.of("vhost", "name", "messages", "messages_waiting", "lag_seconds", "reason");
+    private static final int SWITCHOVER_SECONDS = 120;
 
     private StandbyVerbs() {}
 
     static List<Verb> all() {
         return List.of(Verb.of(
-                        NAME,
+                        "standby",
                         Group.STANDBY,
-                        "Replicates from an active cluster, displays the replication lag, or promotes this passive cluster",
+                        "Replicates from an active cluster, displays the replication lag, or makes this passive cluster active",
                         StandbyVerbs::run)
-                .withArguments("(follow <amqp_uri>[,<amqp_uri> ...] <http_uri> | status | promote)", 1, 3)
-                .withOptions(Option.VHOST));
+                .withArguments(
+                        "(follow <amqp_uri>[,<amqp_uri> ...] | status | switchover [<amqp_uri>[,<amqp_uri> ...]] | promote)",
+                        1,
+                        3)
+                .withOptions(
+                        Option.VHOST,
+                        Option.flag("--force", "follow: replaces a vhost that is in use, and sets its messages aside"),
+                        Option.flag("--queues", "status: lists each queue")));
     }
 
     private static void run(Call call) {
         String what = call.argument(0);
-        if (what.equals("follow") && call.arguments().size() == 3) {
+        int more = call.arguments().size() - 1;
+        if ((call.has("force") && !what.equals("follow")) || (call.has("queues") && !what.equals("status"))) {
+            throw UsageFailure.badArgument("--force belongs to follow, and --queues to status");
+        } else if (what.equals("follow") && more > 0) {
             follow(call);
-        } else if (what.equals("status") && call.arguments().size() == 1) {
+        } else if (what.equals("status") && more == 0) {
             status(call);
-        } else if (what.equals("promote") && call.arguments().size() == 1) {
+        } else if (what.equals("switchover") && more <= 1) {
+            switchOver(call);
+        } else if (what.equals("promote") && more == 0) {
             promote(call);
         } else {
-            throw UsageFailure.badArgument("expected follow with two URIs, status, or promote");
+            throw UsageFailure.badArgument(
+                    "expected follow with the URIs of the active cluster, status, switchover, or promote");
         }
+    }
+
+    /** A password may have a comma. */
+    private static List<String> uris(Call call) {
+        return call.arguments().size() < 2
+                ? List.of()
+                : List.of(call.argument(1).split(",\\s*(?=(?i)amqps?://)"));
     }
 
     private static void follow(Call call) {
-        String vhost = call.vhost();
-        String path = PercentEncoding.path(vhost);
-        Map<String, Object> link = new LinkedHashMap<>();
-        link.put(
-                "src-uri",
-                Arrays.stream(call.argument(1).split(","))
-                        .map(uri -> uri + path)
-                        .toList());
-        link.put("src-queue", QueueKind.STANDBY_NAME);
-        link.put("src-definitions-uri", call.argument(2));
-        link.put("dest-uri", "amqp://" + path);
-        if (call.client()
-                .ask("GET", PercentEncoding.path("vhosts", vhost), null)
-                .isMissing()) {
-            ControlClient.accepted(call.client().ask("PUT", PercentEncoding.path("vhosts", vhost), Map.of()));
+        Answer answer = call.client()
+                .ask(
+                        "PUT",
+                        PercentEncoding.path("standby", call.vhost()),
+                        Map.of("uris", uris(call), "force", call.has("force")));
+        if (answer.isMissing()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE, "node " + call.node() + " runs an older release. Upgrade all nodes first");
         }
-        ControlClient.accepted(call.client()
-                .ask("PUT", PercentEncoding.path("parameters", "shovel", vhost, NAME), Map.of("value", link)));
-        call.say("This cluster now replicates from the active one in virtual host '" + vhost
-                + "'. 'standby status' shows the replication lag.");
+        JsonNode warning = ControlClient.accepted(answer).body().path("warning");
+        if (call.arguments().size() == 3) {
+            call.say("The HTTP URI is ignored: replication needs only the AMQP port.");
+        }
+        if (warning.isString()) {
+            call.print("Virtual host '" + call.vhost() + "' is passive, and waits for the active cluster: "
+                    + warning.asString());
+        } else {
+            call.say("This cluster now replicates from the active one in virtual host '" + call.vhost()
+                    + "'. 'standby status' shows the replication lag.");
+        }
     }
 
-    /** The links of the cluster, with what their nodes tell of them. */
-    private static List<JsonNode> links(Call call) {
+    /** The vhosts that are not active. A node of release 0.3.0 has none. */
+    private static List<JsonNode> vhosts(Call call) {
+        Answer answer = call.client().ask("GET", "/standby", null);
+        return answer.isMissing()
+                ? List.of()
+                : ControlClient.accepted(answer).body().values().stream()
+                        .filter(each -> isSelected(call, each)
+                                && !each.path("role").asString().equals(StandbyView.ACTIVE))
+                        .toList();
+    }
+
+    /** The links of release 0.3.0 that are not converted yet: shovels from a queue of the active cluster. */
+    private static List<JsonNode> formerLinks(Call call, List<JsonNode> converted) {
         List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
         return call.client().get("/parameters/shovel").values().stream()
                 .filter(each ->
                         each.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
-                .filter(each -> !call.has("vhost") || isSame(each, "vhost", call.vhost()))
+                .filter(each ->
+                        isSelected(call, each) && converted.stream().noneMatch(vhost -> isSame(vhost, each, "vhost")))
                 .map(each -> shovels.stream()
-                        .filter(shovel -> isSame(
-                                        shovel, "vhost", each.path("vhost").asString())
-                                && isSame(shovel, "name", each.path("name").asString()))
+                        .filter(shovel -> isSame(shovel, each, "vhost") && isSame(shovel, each, "name"))
                         .findFirst()
                         .orElse(each))
                 .toList();
     }
 
-    private static boolean isSame(JsonNode object, String field, String value) {
-        return object.path(field).asString("").equals(value);
+    private static boolean isSelected(Call call, JsonNode object) {
+        return !call.has("vhost") || object.path("vhost").asString("").equals(call.vhost());
+    }
+
+    private static boolean isSame(JsonNode one, JsonNode other, String field) {
+        return one.path(field).equals(other.path(field));
     }
 
     private static void status(Call call) {
         call.say("Replication status on node " + call.node() + " ...");
-        new Listing(call, COLUMNS).addAll(links(call)).printList();
+        List<JsonNode> vhosts = vhosts(call);
+        List<JsonNode> rows = new ArrayList<>();
+        for (JsonNode vhost : vhosts) {
+            if (call.has("queues")) {
+                call.client()
+                        .get(PercentEncoding.path("standby", vhost.path("vhost").asString()))
+                        .path("queues")
+                        .forEach(each -> rows.add(row(vhost, each)));
+            } else if (vhost.has("link")) {
+                rows.add(row(vhost, vhost.path("link")).put("messages_unroutable", 0));
+            } else {
+                rows.add(row(vhost, vhost)
+                        .put("state", vhost.path("role").asString())
+                        .put("reason", "a switchover blocks the publishers"));
+            }
+        }
+        if (!call.has("queues")) {
+            rows.addAll(formerLinks(call, vhosts));
+        }
+        new Listing(call, call.has("queues") ? QUEUE_COLUMNS : COLUMNS)
+                .addAll(rows)
+                .printList();
+    }
+
+    private static ObjectNode row(JsonNode vhost, JsonNode figures) {
+        ObjectNode row = ((ObjectNode) figures)
+                .deepCopy()
+                .put("vhost", vhost.path("vhost").asString());
+        return figures.has("lag_ms")
+                ? row.put("lag_seconds", figures.path("lag_ms").asLong() / 1000)
+                : row;
+    }
+
+    private static void switchOver(Call call) {
+        List<JsonNode> vhosts =
+                vhosts(call).stream().filter(each -> each.has("link")).toList();
+        if (vhosts.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "no such virtual host is passive here. Run the switchover on the passive cluster");
+        }
+        for (JsonNode each : vhosts) {
+            String vhost = each.path("vhost").asString();
+            ControlClient.accepted(call.client()
+                    .ask("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", uris(call))));
+            call.say("Switching over virtual host '" + vhost + "' ...");
+            awaitSwitchover(call, vhost);
+            call.say(
+                    "Virtual host '" + vhost
+                            + "' is active with all messages. The other cluster is passive, and has closed its clients' connections.");
+        }
+    }
+
+    private static void awaitSwitchover(Call call, String vhost) {
+        JsonNode last = Await.result(
+                Await.seconds(call, SWITCHOVER_SECONDS),
+                () -> call.client().get(PercentEncoding.path("standby", vhost)),
+                status -> !status.has("link") || status.path("link").has("switchover_error"));
+        JsonNode link = last.path("link");
+        if (link.has("switchover_error")) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "the switchover of virtual host '" + vhost + "' has failed: "
+                            + link.path("switchover_error").asString());
+        } else if (!link.isMissingNode()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "the switchover of virtual host '" + vhost + "' "
+                            + (link.has("switchover")
+                                    ? "still waits for "
+                                            + link.path("switchover").asString()
+                                    : "was interrupted")
+                            + ". Check 'standby status' on both clusters");
+        }
     }
 
     private static void promote(Call call) {
-        List<JsonNode> links = links(call);
-        if (links.isEmpty()) {
+        List<JsonNode> vhosts = vhosts(call);
+        List<JsonNode> former = formerLinks(call, vhosts);
+        if (vhosts.isEmpty() && former.isEmpty()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE, "this cluster replicates from no other one, so it is already active");
         }
-        for (JsonNode link : links) {
+        for (JsonNode each : vhosts) {
+            String vhost = each.path("vhost").asString();
+            JsonNode before = ControlClient.accepted(
+                            call.client().ask("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of()))
+                    .body();
+            JsonNode lag = before.path("link").path("lag_ms");
+            if (before.has("link") && !lag.isNumber()) {
+                call.print("Virtual host '" + vhost
+                        + "' is active. Its copy was not complete, so messages of any age may be missing.");
+            } else {
+                call.say(promoted(vhost, (lag.asLong(0) + 999) / 1000));
+            }
+        }
+        for (JsonNode link : former) {
             String vhost = link.path("vhost").asString();
-            Answer answer = call.client()
+            ControlClient.accepted(call.client()
                     .ask(
                             "DELETE",
                             PercentEncoding.path(
@@ -113,13 +236,16 @@ final class StandbyVerbs {
                                     "shovel",
                                     vhost,
                                     link.path("name").asString()),
-                            null);
-            ControlClient.accepted(answer);
-            JsonNode lag = link.path("lag_seconds");
-            call.say("Virtual host '" + vhost + "' is active. "
-                    + (lag.isNumber()
-                            ? "Replication lag at promotion: " + lag.asLong() + " seconds."
-                            : "The replication lag is unknown: it has not been measured since the node started."));
+                            null));
+            call.say(
+                    link.has("lag_seconds")
+                            ? promoted(vhost, link.path("lag_seconds").asLong())
+                            : "Virtual host '" + vhost
+                                    + "' is active. The replication lag is unknown: it has not been measured since the node started.");
         }
+    }
+
+    private static String promoted(String vhost, long lagSeconds) {
+        return "Virtual host '" + vhost + "' is active. Replication lag at promotion: " + lagSeconds + " seconds.";
     }
 }

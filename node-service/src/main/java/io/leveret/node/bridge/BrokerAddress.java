@@ -84,7 +84,7 @@ public record BrokerAddress(
     }
 
     /** How to connect to an address that is not local. As in RabbitMQ, unknown query parameters are ignored. */
-    ClientSettings settings() throws InvalidAddressException {
+    public ClientSettings settings() throws InvalidAddressException {
         try {
             HostUri parts = HostUri.parse(uri);
             Map<String, String> options = new HashMap<>(parts.options());

@@ -1,12 +1,16 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.Containment;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +62,9 @@ public final class Plans {
     private final Map<String, BridgePlan> byTask = new TreeMap<>();
     private final Map<String, Failure> failures = new TreeMap<>();
 
+    /** Tasks that wait for the promotion of a vhost. */
+    private final Set<String> resting = new HashSet<>();
+
     /** What these planners want. */
     public static Plans of(ClusterImage image, List<? extends Planner> planners) {
         Plans plans = new Plans();
@@ -66,7 +73,26 @@ public final class Plans {
             Subject all = new Subject("", "planner", "", each.getClass().getSimpleName(), "");
             plans.attempt(all, () -> each.plan(image, plans));
         }
+        plans.byTask.forEach((task, plan) -> {
+            if (isResting(plan, image.definitions())) {
+                plans.resting.add(task);
+            }
+        });
+        plans.byTask.keySet().removeAll(plans.resting);
         return plans;
+    }
+
+    /** A bridge must not run in both clusters of a pair, nor publish during a switchover. */
+    private static boolean isResting(BridgePlan plan, DefinitionsImage image) {
+        return image.role(plan.label().vhost()) != Replication.Role.ACTIVE
+                || plan.to().addresses().stream()
+                        .anyMatch(each -> each.isLocal() && isYielding(each.vhostName(), image));
+    }
+
+    private static boolean isYielding(String vhost, DefinitionsImage image) {
+        return image.internal().replications().entrySet().stream()
+                .anyMatch(each ->
+                        each.getKey().value().equals(vhost) && each.getValue().role() == Replication.Role.YIELDING);
     }
 
     /** Plans for a subject. If that throws, the subject has failed, and planning goes on with the others. */
@@ -106,6 +132,6 @@ public final class Plans {
 
     /** Whether a task without a plan may still be wanted. What it has at its source must stay then. */
     boolean isUnknown(String task) {
-        return failures.keySet().stream().anyMatch(task::startsWith);
+        return resting.contains(task) || failures.keySet().stream().anyMatch(task::startsWith);
     }
 }

@@ -36,6 +36,7 @@ import io.leveret.node.control.resource.ResetResource;
 import io.leveret.node.control.resource.Resources;
 import io.leveret.node.control.resource.SetAsideResource;
 import io.leveret.node.control.resource.ShovelResource;
+import io.leveret.node.control.resource.StandbyResource;
 import io.leveret.node.control.resource.TailResource;
 import io.leveret.node.control.resource.TopologyResource;
 import io.leveret.node.control.resource.UserResource;
@@ -95,6 +96,7 @@ public final class ControlApi {
         new PolicyResource(resources).addTo(routes);
         new ParameterResource(resources).addTo(routes);
         new ShovelResource(resources).addTo(routes);
+        new StandbyResource(resources).addTo(routes);
         new FederationResource(resources).addTo(routes);
         new BridgeResource(resources).addTo(routes);
         new DefinitionsResource(resources).addTo(routes);

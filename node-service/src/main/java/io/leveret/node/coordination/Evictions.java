@@ -3,17 +3,20 @@ package io.leveret.node.coordination;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.amqp.server.ConnectionRegistry;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.QueueOwner;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Closes the connections that have lost their vhost, their user or their exclusive queues.
+ * Closes the connections that have lost their vhost, their user or their exclusive queues, and those of a vhost that becomes passive.
  *
  * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only cut off, its
  * clients are still connected, and would wait for messages of queues that are gone. Called on the thread that applies
@@ -46,7 +49,25 @@ public final class Evictions implements MetadataListener {
         if ((delta.isReload() || delta.nodes().contains(store.localNode())) && isGivenUp(image)) {
             connections.closeOwners(ownersHere(before), GIVEN_UP);
         }
+        if (delta.isReload()
+                || delta.definitions().hasParameters()
+                || !delta.definitions().vhostsDeleted().isEmpty()) {
+            followRoles(image.definitions());
+        }
         before = image;
+    }
+
+    private void followRoles(DefinitionsImage definitions) {
+        Set<VhostName> switching = new HashSet<>();
+        definitions.internal().replications().forEach((vhost, replication) -> {
+            if (replication.role() == Replication.Role.YIELDING) {
+                switching.add(vhost);
+            } else if (replication.role() == Replication.Role.PASSIVE
+                    && before.definitions().role(vhost) != Replication.Role.PASSIVE) {
+                connections.closeClients(vhost, Replication.refusal(vhost));
+            }
+        });
+        connections.blockForSwitchover(Set.copyOf(switching));
     }
 
     private boolean isGivenUp(ClusterImage image) {

@@ -13,6 +13,7 @@ import io.leveret.node.cluster.replication.ReplicaReading;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.metrics.LocalFigures;
+import io.leveret.node.passive.ReplicationLinks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ public final class BrokerMetrics {
     private final NodeMetrics node;
     private final MirrorMetrics mirrors;
     private final BridgeMetrics bridges;
+    private final StandbyMetrics standby;
 
     /** Begins to count. Call it when the metadata is up to date, because a log that is replayed would count again. */
     public BrokerMetrics(
@@ -41,7 +43,9 @@ public final class BrokerMetrics {
             ConnectionRegistry clients,
             Journal journal,
             LoginAttempts logins,
-            Bridges bridges) {
+            Bridges bridges,
+            ReplicationLinks links) {
+        this.standby = new StandbyMetrics(links);
         this.bridges = new BridgeMetrics(bridges);
         this.figures = figures;
         this.store = store;
@@ -96,6 +100,7 @@ public final class BrokerMetrics {
         new QueueMetrics(clients.totals(), replicas.totals()).write(scrape, out);
         mirrors.write(scrape, out);
         bridges.write(selection, out);
+        standby.write(selection, out);
         if (selection.isDetailed()) {
             DefinitionMetrics.write(scrape.image().definitions(), selection, out);
         }

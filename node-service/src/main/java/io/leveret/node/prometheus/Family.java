@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The groups of metrics that {@code /metrics/detailed?family=} selects. All but the last two are RabbitMQ's. */
+/** The groups of metrics that {@code /metrics/detailed?family=} selects. All but the last three are RabbitMQ's. */
 enum Family {
     CONNECTION_CHURN_METRICS,
     NODE_COARSE_METRICS,
@@ -29,7 +29,8 @@ enum Family {
     AUTH_ATTEMPT_DETAILED_METRICS,
 
     MIRROR_METRICS,
-    BRIDGE_METRICS;
+    BRIDGE_METRICS,
+    STANDBY_METRICS;
 
     /** @throws IllegalArgumentException when there is no family of this name */
     static Family named(String name) {

@@ -159,6 +159,7 @@ class PeersTest {
                 null,
                 null,
                 null,
+                null,
                 List.of(),
                 new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false),
                 null,
@@ -181,7 +182,7 @@ class PeersTest {
     private LocalFigures figures() {
         AmqpServer amqp = new AmqpServer(
                 AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", SELF + "/1"),
-                new BrokerServices(null, null, new Permissions(store), null, UsageElsewhere.NOWHERE, () -> false),
+                new BrokerServices(null, null, new Permissions(store), null, UsageElsewhere.NOWHERE, null, () -> false),
                 loops,
                 clock,
                 faults);

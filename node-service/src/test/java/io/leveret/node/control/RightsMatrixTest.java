@@ -51,6 +51,7 @@ class RightsMatrixTest {
             "shovels",
             "federation-links",
             "migration",
+            "standby",
             "feature-flags",
             "backup", // no tag is enough: only the operator may
             "global-parameters",

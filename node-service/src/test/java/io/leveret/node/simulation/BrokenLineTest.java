@@ -233,6 +233,33 @@ class BrokenLineTest {
                     "        if (paged.size() > 1_000_000) {",
                     151));
 
+    /** Lines of the replication between two clusters. */
+    private static final List<Line> SITE_LINES = List.of(
+            new Line(
+                    "a message that was settled here is not copied again",
+                    CORE + "ReplicaState.java",
+                    "!merged.isFromActive() && ",
+                    "",
+                    3),
+            new Line(
+                    "a merge at the passive side goes unnoticed",
+                    CORE + "CopyIntake.java",
+                    "isBroken |= !isApplying &&",
+                    "isBroken |= false &&",
+                    445),
+            new Line(
+                    "a merged message is not sent",
+                    CORE + "CopyFeed.java",
+                    "            missing.add(merged.copy().id());\n",
+                    "",
+                    177),
+            new Line(
+                    "removals count as done while they wait",
+                    CORE + "QueueCopy.java",
+                    "Math.min(addedUntil, removedUntil)",
+                    "addedUntil",
+                    5));
+
     @TempDir
     Path folder;
 
@@ -244,6 +271,11 @@ class BrokenLineTest {
     @TestFactory
     Stream<DynamicTest> theSimulationWithARealJournalNotices() {
         return JOURNAL_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofJournal")));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theSimulationOfTwoClustersNotices() {
+        return SITE_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofSites")));
     }
 
     /** @param simulation a method of {@link SeedRun} */
@@ -268,6 +300,10 @@ class BrokenLineTest {
     }
 
     private static @Nullable String intact(String simulation, long seed) {
-        return simulation.equals("ofCluster") ? SeedRun.ofCluster(seed) : SeedRun.ofJournal(seed);
+        return switch (simulation) {
+            case "ofCluster" -> SeedRun.ofCluster(seed);
+            case "ofJournal" -> SeedRun.ofJournal(seed);
+            default -> SeedRun.ofSites(seed);
+        };
     }
 }

@@ -18,6 +18,11 @@ public final class SeedRun {
         return failure(() -> new SimulatedNeighbours(seed, false).run());
     }
 
+    /** Runs {@link SimulatedSites}. @return what failed, or null */
+    public static @Nullable String ofSites(long seed) {
+        return failure(() -> new SimulatedSites(seed, false).run());
+    }
+
     private static @Nullable String failure(Runnable run) {
         try {
             run.run();

@@ -113,7 +113,9 @@ final class SimulatedCluster {
         /** Other queues share the journals of the nodes. */
         NEIGHBOUR,
         SOURCE,
-        TARGET;
+        TARGET,
+        /** One of an active and a passive cluster. */
+        SITE;
 
         boolean isDeadLettering() {
             return this == SOURCE || this == TARGET;
@@ -124,6 +126,9 @@ final class SimulatedCluster {
 
     @Nullable
     SimulatedDeadLetters deadLetters;
+
+    /** Whether its clients rest, because the vhost is passive. */
+    boolean isPassive;
     /**
      * For each metadata image: the newest image of the other queue's cluster at that time. In reality both are one log.
      */
@@ -299,7 +304,7 @@ final class SimulatedCluster {
                 nodes.stream().map(each -> each.name).toList());
     }
 
-    private void apply(ClusterCommand command) {
+    void apply(ClusterCommand command) {
         QueuePlacement before = metadata.newest().placement(QUEUE);
         List<Promotion> promotions =
                 changes.admits(command) && accidents.admits(command) ? metadata.apply(command) : null;
@@ -388,14 +393,15 @@ final class SimulatedCluster {
             }
             case 2, 3 -> node.tick(now);
             case 4, 5, 6 -> {
-                if (!isResting) {
+                if (!isResting && !isPassive) {
                     node.inBatch(() -> node.client().publish(now));
                 }
             }
             case 7, 8, 9 -> {
                 if (drain != null) {
                     drain.consume(node);
-                } else if (isResting ? isConsumedAtRest : random.nextDouble() < consumeRate) {
+                } else if (!isPassive
+                        && (isResting ? isConsumedAtRest && role != Role.SITE : random.nextDouble() < consumeRate)) {
                     node.inBatch(() -> node.client().consume(now));
                 }
             }
@@ -420,7 +426,7 @@ final class SimulatedCluster {
             node.inBatch(() -> node.client().closeChannel());
         } else if (replica.leader == null || (node.process != null && random.nextInt(3) == 0)) {
             node.inBatch(replica::freeMemory);
-        } else if (hasQueueChanges && random.nextInt(6) == 0) {
+        } else if (hasQueueChanges && !isPassive && random.nextInt(6) == 0) {
             node.inBatch(() -> coverage.purged += replica.queue.purge());
         } else if (random.nextInt(3) == 0) {
             node.inBatch(() -> replica.leader.synchronise());

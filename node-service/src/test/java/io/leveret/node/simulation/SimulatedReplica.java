@@ -1,5 +1,6 @@
 package io.leveret.node.simulation;
 
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
@@ -13,6 +14,7 @@ import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLeader;
 import io.leveret.node.cluster.replication.SharedJournal;
 import io.leveret.node.cluster.replication.core.ChannelKey;
+import io.leveret.node.cluster.replication.core.CopySessions;
 import io.leveret.node.cluster.replication.core.Handover;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderOutput;
@@ -22,6 +24,7 @@ import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.PlannedMove;
+import io.leveret.node.cluster.replication.core.QueueMode;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
@@ -57,6 +60,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     @Nullable
     PlannedMove plannedMove;
 
+    @Nullable
+    CopySessions copies;
+
     /** The node that should lead next. */
     int wanted = ReplicaSet.NOBODY;
 
@@ -88,6 +94,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             if (leader == null && (mirror == null || mirror.epoch() <= next.epoch())) {
                 lead(next);
             }
+            if (leader != null && copies != null) {
+                serve(leader, queue);
+            }
         } else {
             follow(next);
         }
@@ -97,6 +106,10 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (queue != null) {
             queue.close();
         }
+        if (copies != null) {
+            copies.end();
+        }
+        copies = null;
         leader = null;
         queue = null;
         plannedMove = null;
@@ -132,8 +145,19 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                 node.cluster.queueSettings);
         QueueLeader served = queue;
         plannedMove = new PlannedMove(core, served, () -> serve(core, served), node.cluster.moveTimes());
+        if (node.cluster.role == SimulatedCluster.Role.SITE) {
+            copies = new CopySessions(core, served, this::readCopies, this::mode);
+            serve(core, served);
+        }
         core.start();
         node.executor.execute(queue::start);
+    }
+
+    private QueueMode mode() {
+        return node.cluster.metadata.image(node.applied).definitions().role(SimulatedCluster.QUEUE.vhost())
+                        == Replication.Role.PASSIVE
+                ? QueueMode.PASSIVE
+                : QueueMode.SERVING;
     }
 
     @Override
@@ -149,7 +173,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     private void serve(LeaderCore core, QueueLeader served) {
         if (plannedMove != null) {
             core.refusePublishes(!plannedMove.mayPublish());
-            if (plannedMove.mayDeliver()) {
+            if (plannedMove.mayDeliver() && mode() == QueueMode.SERVING) {
                 served.resume();
             } else {
                 served.pause();
@@ -211,6 +235,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                             ? state.end()
                             : core.durable(),
                     state.end());
+            if (copies != null) {
+                copies.endOfBatch();
+            }
             goOnHandingOver(core);
             flushStreams(core);
             node.cluster.ledger(stream.incarnation()).transientDuplicates(Seams.transientDuplicates(state));
@@ -385,7 +412,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
-        return queue == null ? null : queue.publish(message, origin, floor, isResent);
+        return queue == null || mode() == QueueMode.PASSIVE ? null : queue.publish(message, origin, floor, isResent);
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.leveret.model.QueueName;
 public enum QueueKind {
     /** A queue that a client has declared. */
     ORDINARY,
-    /** Gets a copy of the publishes in its vhost, for a passive cluster. Only an administrator can use it. */
+    /** Gets a copy of the publishes in its vhost, for a passive cluster of release 0.3.0. Only an administrator can use it. */
     STANDBY,
     /** Holds the messages of a delayed-message exchange until they are due. No user can use it. */
     DELAY;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param moved Leveret's addition: the messages that this node has moved
  * @param movedAt Leveret's addition: when the last message was moved, in UTC
  * @param unroutable Leveret's addition: the messages that no queue of the target got
- * @param waiting Leveret's addition: for a link to a cluster that stands by, the messages that it has not moved yet
+ * @param waiting Leveret's addition: for the link of a passive cluster, the messages that it has not moved yet
  * @param lagSeconds Leveret's addition: for such a link, how long ago it had moved everything
  * @param definedIn Leveret's addition: the file and the node of a static shovel; null for a dynamic one
  */

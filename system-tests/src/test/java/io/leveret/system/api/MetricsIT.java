@@ -76,6 +76,8 @@ class MetricsIT {
         List<String> names = METRIC.matcher(Files.readString(RULES) + Files.readString(DASHBOARD))
                 .results()
                 .map(found -> found.group())
+                // Only a passive cluster has these: see StandbyClusterIT.
+                .filter(name -> !name.startsWith("leveret_standby_"))
                 .toList();
         assertThat(names)
                 .isNotEmpty()
@@ -114,7 +116,8 @@ class MetricsIT {
             await().untilAsserted(() -> {
                 assertThat(sum(2, "leveret_cluster_nodes_up", "")).isEqualTo(2);
                 assertThat(sum(2, "leveret_cluster_queues_leaderless", "")).isPositive();
-                assertThat(sum(2, "leveret_cluster_replicas_abandoned", "")).isEqualTo(1);
+                // If the stopping node was still merged, the other mirror lacks its messages, and stays abandoned too.
+                assertThat(sum(2, "leveret_cluster_replicas_abandoned", "")).isBetween(1.0, 2.0);
                 assertThat(ofOthers("leveret_promotions_total", "unclean")).isEqualTo(unclean + 1);
             });
         } finally {

@@ -8,6 +8,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.BrokerCluster;
+import io.leveret.system.harness.Certificates;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.RabbitMqCluster;
 import io.leveret.system.harness.Requirement;

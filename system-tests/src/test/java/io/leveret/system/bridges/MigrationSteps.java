@@ -3,6 +3,7 @@ package io.leveret.system.bridges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.system.harness.Certificates;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.RabbitMqCluster;
 import java.time.Duration;

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
  * @param heapBytes live objects
  * @param residentBytes of the whole process
  */
-record Footprint(long heapBytes, long residentBytes) {
+public record Footprint(long heapBytes, long residentBytes) {
     private static final long MIB = 1 << 20;
 
     /** Runs a garbage collection and measures the memory, with the tools of the JDK that runs the tests. */
-    static Footprint of(long pid) throws Exception {
+    public static Footprint of(long pid) throws Exception {
         run("jcmd", String.valueOf(pid), "GC.run");
         String[] lines = run("jstat", "-gc", String.valueOf(pid)).strip().split("\n");
         String[] names = lines[0].strip().split("\\s+");

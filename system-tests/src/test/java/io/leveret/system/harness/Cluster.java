@@ -32,6 +32,9 @@ public final class Cluster extends BrokerCluster {
     private static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1";
     private static final Duration USABLE_WITHIN = Duration.ofSeconds(300);
     public static final String SECRET = "a secret of the system tests";
+    /** A setting for another secret than {@link #SECRET}. */
+    public static final String OWN_SECRET = "LEVERET_SECRET";
+
     /** A setting for the AMQP port of the first node, for clients that use no other. All other ports are free ones. */
     public static final String FIRST_AMQP_PORT = "LEVERET_AMQP_PORT";
 
@@ -61,7 +64,7 @@ public final class Cluster extends BrokerCluster {
         super(name);
         this.settings = settings;
         this.lab = lab;
-        this.secret = Files.writeString(folder().resolve("secret"), SECRET);
+        this.secret = Files.writeString(folder().resolve("secret"), secret());
         int[] ports = FreePorts.find(count * 7 + 1);
         for (int i = 0; i < count; i++) {
             int at = i * 7;
@@ -195,6 +198,10 @@ public final class Cluster extends BrokerCluster {
         }
     }
 
+    public String secret() {
+        return settings.getOrDefault(OWN_SECRET, SECRET);
+    }
+
     public static String name(int node) {
         return "rabbit" + node + "@localhost";
     }
@@ -311,6 +318,7 @@ public final class Cluster extends BrokerCluster {
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.add(programs.resolve(script).toString());
+        environment.remove(OWN_SECRET);
         environment.put("LEVERET_SECRET_FILE", secret.toString());
         run(name, command, environment);
     }

@@ -1,5 +1,6 @@
 package io.leveret.system.operator;
 
+import io.leveret.system.harness.ControlApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.leveret.system.operator;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.leveret.system.harness.BrokerCluster;
+import io.leveret.system.harness.ControlApi;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.Schedule;
 import io.leveret.system.operator.Machines.Formation;

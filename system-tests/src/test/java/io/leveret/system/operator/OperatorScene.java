@@ -3,6 +3,7 @@ package io.leveret.system.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.ControlApi;
 import io.leveret.system.harness.Pause;
 import io.leveret.system.operator.ClusterWatch.Excuse;
 import io.leveret.system.operator.RoundQueues.Kind;

@@ -4,12 +4,15 @@ import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.FrameEncoder;
 import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.Interruption;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +28,8 @@ public final class ClientChannel implements AutoCloseable {
     /** The class id, the weight and the body size. */
     private static final int BEFORE_PROPERTIES = 12;
 
+    private static final int REPLICATION_BYTES_MAX = 128 << 20;
+
     private final ChannelCarrier connection;
     private final int number;
     private final ChannelListener listener;
@@ -34,6 +39,9 @@ public final class ClientChannel implements AutoCloseable {
 
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private @Nullable ClientException failure;
+
+    /** The parts of a replication answer so far. The reader's thread. */
+    private @Nullable ByteArrayOutputStream joined;
 
     ClientChannel(ChannelCarrier connection, int number, ChannelListener listener, int messageBytesMax) {
         this.connection = connection;
@@ -63,6 +71,16 @@ public final class ClientChannel implements AutoCloseable {
         CompletableFuture<Method> answer = new CompletableFuture<>();
         asked.add(answer);
         return answer;
+    }
+
+    /** Sends the request of a replication link, and waits for its answer. */
+    public byte[] replicate(byte[] request) throws ClientException {
+        List<ReplicationMethod> parts = ReplicationMethod.partsOf(request);
+        parts.subList(0, parts.size() - 1).forEach(this::later);
+        if (call(parts.get(parts.size() - 1)) instanceof ReplicationMethod whole) {
+            return whole.bytes();
+        }
+        throw new ClientException("the other broker has answered with another method");
     }
 
     /** Sends a request, and waits for its answer. */
@@ -164,14 +182,35 @@ public final class ClientChannel implements AutoCloseable {
                 || method instanceof BasicMethod.Return
                 || method instanceof BasicMethod.Cancel) {
             listener.told(method);
+        } else if (method instanceof ReplicationMethod part) {
+            join(part);
         } else {
-            CompletableFuture<Method> answer;
-            synchronized (this) {
-                answer = asked.poll();
-            }
-            if (answer != null) {
-                answer.complete(method);
-            }
+            answered(method);
+        }
+    }
+
+    private void join(ReplicationMethod part) {
+        ByteArrayOutputStream begun = joined == null ? new ByteArrayOutputStream() : joined;
+        joined = null;
+        if (begun.size() + part.bytes().length > REPLICATION_BYTES_MAX) {
+            end(new ClientException("a replication answer has more than " + REPLICATION_BYTES_MAX + " bytes"));
+            return;
+        }
+        begun.writeBytes(part.bytes());
+        if (part.isLast()) {
+            answered(new ReplicationMethod(true, begun.toByteArray()));
+        } else {
+            joined = begun;
+        }
+    }
+
+    private void answered(Method method) {
+        CompletableFuture<Method> answer;
+        synchronized (this) {
+            answer = asked.poll();
+        }
+        if (answer != null) {
+            answer.complete(method);
         }
     }
 

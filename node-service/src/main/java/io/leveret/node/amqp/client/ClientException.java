@@ -5,19 +5,30 @@ import io.leveret.node.amqp.wire.ReplyCode;
 /** The other broker has refused something, or the connection has failed. The message never has a password. */
 public final class ClientException extends Exception {
     private final int channelCode;
+    private final boolean isLoginRefused;
 
     ClientException(String reason) {
         this(reason, 0);
     }
 
     ClientException(String reason, int channelCode) {
+        this(reason, channelCode, false);
+    }
+
+    ClientException(String reason, int channelCode, boolean isLoginRefused) {
         super(reason, null, false, false);
         this.channelCode = channelCode;
+        this.isLoginRefused = isLoginRefused;
     }
 
     /** Whether the broker has closed only the channel. */
     public boolean isOfChannel() {
         return channelCode != 0;
+    }
+
+    /** Whether the broker does not let this user into the vhost. */
+    public boolean isLoginRefused() {
+        return isLoginRefused;
     }
 
     public boolean is(ReplyCode code) {

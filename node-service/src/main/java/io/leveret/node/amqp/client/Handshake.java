@@ -109,7 +109,10 @@ final class Handshake implements FrameSink {
             throw new ClientException(
                     close.replyCode() == ReplyCode.ACCESS_REFUSED.code() && kind == ConnectionMethod.Tune.class
                             ? refusedLogin()
-                            : close.replyText());
+                            : close.replyText(),
+                    0,
+                    close.replyCode() == ReplyCode.ACCESS_REFUSED.code()
+                            || close.replyCode() == ReplyCode.NOT_ALLOWED.code());
         } else if (!kind.isInstance(method)) {
             throw new ClientException("the other broker answers the login with "
                     + method.getClass().getSimpleName());

@@ -5,6 +5,7 @@ import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.message.FieldTableException;
@@ -64,7 +65,14 @@ final class AmqpChannel implements ChannelContext {
         publisher = new ChannelPublisher(this, context, counters, consumers.replies(), serial);
         transaction = new ChannelTransaction(this, context, publisher, consumers);
         ChannelTopology topology = new ChannelTopology(this, context, publisher, consumers.replies());
-        dispatch = new ChannelDispatch(this, topology, consumers, publisher, transaction, this::closeByClient);
+        dispatch = new ChannelDispatch(
+                this,
+                topology,
+                consumers,
+                publisher,
+                transaction,
+                new ChannelReplication(this, context),
+                this::closeByClient);
         usedAtMillis = context.clock().currentTimeMillis();
     }
 
@@ -91,7 +99,7 @@ final class AmqpChannel implements ChannelContext {
             if (method instanceof BasicMethod.Publish publish) {
                 assembler.start(publish);
             } else {
-                offer(method, 64);
+                offer(method, 64 + (method instanceof ReplicationMethod part ? part.bytes().length : 0));
             }
         } else if (method instanceof ChannelMethod.CloseOk) {
             release();

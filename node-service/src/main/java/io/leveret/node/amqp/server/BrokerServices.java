@@ -21,4 +21,5 @@ public record BrokerServices(
         Permissions permissions,
         ReplyRoutes replies,
         UsageElsewhere usage,
+        ReplicationRequests replication,
         BooleanSupplier isCongested) {}

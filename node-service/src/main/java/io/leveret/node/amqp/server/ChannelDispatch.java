@@ -8,6 +8,7 @@ import io.leveret.node.amqp.wire.ExchangeMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.MethodVisitor;
 import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.amqp.wire.TxMethod;
 
@@ -22,6 +23,7 @@ record ChannelDispatch(
         ChannelConsumers consumers,
         ChannelPublisher publisher,
         ChannelTransaction transaction,
+        ChannelReplication replication,
         Runnable close)
         implements MethodVisitor {
     @Override
@@ -159,6 +161,11 @@ record ChannelDispatch(
     @Override
     public void onTxRollback(TxMethod.Rollback method) {
         transaction.rollback();
+    }
+
+    @Override
+    public void onReplication(ReplicationMethod method) {
+        replication.take(method);
     }
 
     @Override

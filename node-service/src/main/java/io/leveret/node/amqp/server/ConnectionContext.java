@@ -30,6 +30,7 @@ record ConnectionContext(
         VirtualHost vhost,
         UserRights rights,
         ReplyRoutes replies,
+        ReplicationRequests replication,
         SerialExecutor executor,
         NodeClock clock,
         Outbound out,
@@ -61,6 +62,9 @@ record ConnectionContext(
 
         /** Whether the socket is closed. The exclusive queues are being deleted then. Any thread. */
         boolean isGone();
+
+        /** The client is the replication link of another cluster. */
+        void replicates();
 
         /** A channel has ended: its number is free. */
         void released(int channel);

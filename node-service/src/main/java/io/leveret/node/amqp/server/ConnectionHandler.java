@@ -61,6 +61,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     private final long connectedAtMillis;
     private ConnectionState state = ConnectionState.HEADER;
     private long receivedBytes;
+    private volatile boolean isReplicating;
     private Cancellable timeout;
     private @Nullable ConnectionContext context;
     private @Nullable ChannelTable channels;
@@ -92,7 +93,12 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         this.held = new HeldAnswer(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
         this.decoder = new FrameDecoder(this, config.frameBytesMax());
         this.handshake = new Handshake(config, services, registry, this);
-        this.block = new PublisherBlock(registry, reading, handshake, this::send);
+        this.block = new PublisherBlock(
+                () -> registry.blockedBy(
+                        context == null ? null : context.vhost().name()),
+                reading,
+                handshake,
+                this::send);
         this.connectedAtMillis = clock.currentTimeMillis();
         this.timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_SECONDS_MAX));
     }
@@ -327,6 +333,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 vhost.by(login.user().value()),
                 new UserRights(services.permissions(), login.user()),
                 services.replies(),
+                services.replication(),
                 executor,
                 clock,
                 out,
@@ -408,6 +415,16 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     @Override
     public void backlog(boolean isLong) {
         reading.backlog(isLong);
+    }
+
+    @Override
+    public void replicates() {
+        isReplicating = true;
+    }
+
+    @Override
+    public boolean isReplicating() {
+        return isReplicating;
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class ConnectionRegistry {
     private boolean isForGood;
     private volatile @Nullable String maintenance;
     private volatile @Nullable String alarm;
+    private volatile Set<VhostName> switching = Set.of();
 
     ConnectionRegistry(Admission admission, PublishBacklog intake, LargeBodies bodies) {
         this.admission = admission;
@@ -171,6 +172,27 @@ public final class ConnectionRegistry {
     /** Closes the connections to a vhost with reply code 320. */
     public void closeVhost(VhostName vhost, String reason) {
         close(each -> each.isIn(vhost), reason);
+    }
+
+    /** As {@link #closeVhost}, but replication links stay. */
+    public void closeClients(VhostName vhost, String reason) {
+        close(each -> each.isIn(vhost) && !each.isReplicating(), reason);
+    }
+
+    /** Blocks the publishers of exactly these vhosts, as an alarm does. */
+    public void blockForSwitchover(Set<VhostName> vhosts) {
+        boolean hasAnyEnded = !vhosts.containsAll(switching);
+        switching = vhosts;
+        if (hasAnyEnded) {
+            open.forEach(each -> each.executor().run(each::unblock));
+        }
+    }
+
+    /** Why the publishers of a vhost are blocked; null when they are not. */
+    @Nullable
+    String blockedBy(@Nullable VhostName vhost) {
+        String reason = alarm;
+        return reason == null && vhost != null && switching.contains(vhost) ? "switchover to another cluster" : reason;
     }
 
     /** Closes the connections of a user with reply code 320. */

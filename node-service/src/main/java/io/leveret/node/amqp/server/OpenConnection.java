@@ -25,6 +25,9 @@ interface OpenConnection {
     /** Whether the client has opened this vhost. Any thread. */
     boolean isIn(VhostName vhost);
 
+    /** Whether it is the replication link of another cluster. */
+    boolean isReplicating();
+
     /** On the connection's event loop. */
     ConnectionStatistics statistics();
 

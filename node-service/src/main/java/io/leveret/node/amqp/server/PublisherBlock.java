@@ -3,27 +3,31 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.amqp.wire.ConnectionMethod;
 import io.leveret.node.amqp.wire.Method;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks one connection during an alarm. The connection stops after the method frame of its next publish, until the
+ * Blocks one connection during an alarm or a switchover. The connection stops after the method frame of its next publish, until the
  * last alarm is cleared. The client gets connection.blocked and connection.unblocked if it understands them. Used on the connection's
  * event loop.
  */
 final class PublisherBlock {
-    private final ConnectionRegistry registry;
+    private final Supplier<@Nullable String> reason;
     private final ReadingGate reading;
     private final Handshake client;
     private final Consumer<Method> toClient;
 
-    PublisherBlock(ConnectionRegistry registry, ReadingGate reading, Handshake client, Consumer<Method> toClient) {
-        this.registry = registry;
+    /** @param reason why publishers are blocked; null when they are not */
+    PublisherBlock(
+            Supplier<@Nullable String> reason, ReadingGate reading, Handshake client, Consumer<Method> toClient) {
+        this.reason = reason;
         this.reading = reading;
         this.client = client;
         this.toClient = toClient;
     }
 
     void publishing() {
-        String alarm = registry.alarm();
+        String alarm = reason.get();
         if (alarm != null && !reading.isBlocked()) {
             reading.setBlocked(true);
             if (isUnderstood()) {
@@ -38,7 +42,7 @@ final class PublisherBlock {
      * @param isRunning false when the connection is closing: nothing is sent then
      */
     void cleared(boolean isRunning) {
-        if (reading.isBlocked() && registry.alarm() == null) {
+        if (reading.isBlocked() && reason.get() == null) {
             reading.setBlocked(false);
             if (isRunning && isUnderstood()) {
                 toClient.accept(new ConnectionMethod.Unblocked());

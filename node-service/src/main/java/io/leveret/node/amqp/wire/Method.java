@@ -4,7 +4,14 @@ import io.netty.buffer.ByteBuf;
 
 /** A method of AMQP 0-9-1: one record for each, grouped by class. */
 public sealed interface Method
-        permits ConnectionMethod, ChannelMethod, ExchangeMethod, QueueMethod, BasicMethod, ConfirmMethod, TxMethod {
+        permits ConnectionMethod,
+                ChannelMethod,
+                ExchangeMethod,
+                QueueMethod,
+                BasicMethod,
+                ConfirmMethod,
+                TxMethod,
+                ReplicationMethod {
     /** Class id in the high 16 bits, method id in the low ones. */
     int id();
 

@@ -67,6 +67,8 @@ public interface MethodVisitor {
 
     void onTxRollback(TxMethod.Rollback method);
 
+    void onReplication(ReplicationMethod method);
+
     /** A method of class connection, or a method that only servers send. */
     void onUnexpected(Method method);
 }

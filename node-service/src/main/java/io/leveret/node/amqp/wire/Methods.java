@@ -15,6 +15,7 @@ final class Methods {
             case ConnectionMethod.CLASS_ID -> readConnection(id, in);
             case ConfirmMethod.CLASS_ID -> readConfirm(id, in);
             case TxMethod.CLASS_ID -> readTx(id);
+            case ReplicationMethod.CLASS_ID -> readReplication(id, in);
             default -> throw unknown(id);
         };
     }
@@ -123,6 +124,13 @@ final class Methods {
             case TxMethod.RollbackOk.ID -> new TxMethod.RollbackOk();
             default -> throw unknown(id);
         };
+    }
+
+    private static ReplicationMethod readReplication(int id, MethodReader in) {
+        if (id != ReplicationMethod.ID) {
+            throw unknown(id);
+        }
+        return ReplicationMethod.read(in);
     }
 
     private static AmqpException unknown(int id) {

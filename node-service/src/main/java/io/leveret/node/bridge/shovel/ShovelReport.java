@@ -68,6 +68,11 @@ public final class ShovelReport {
         return idle(parameter.vhost(), parameter.name(), isPaused, null, Shovels.failure(parameter));
     }
 
+    /** A dynamic shovel of a passive vhost. */
+    public static ShovelView resting(ParameterDefinition parameter) {
+        return idle(parameter.vhost(), parameter.name(), true, null, "it starts when this vhost is active");
+    }
+
     private static ShovelView idle(
             VhostName vhost, String name, boolean isPaused, @Nullable String definedIn, @Nullable String failure) {
         return new ShovelView(

@@ -11,6 +11,7 @@ import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,6 +60,10 @@ public final class Permissions {
     /** Whether the user has any permission record for the vhost. */
     public boolean mayEnter(UserName user, VhostName vhost) {
         return definitions.image().permission(user, vhost) != null;
+    }
+
+    boolean isPassive(VhostName vhost) {
+        return definitions.image().role(vhost) == Replication.Role.PASSIVE;
     }
 
     /** Whether the user exists, and has this tag. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Topic permissions restrict the keys of topic exchanges. Permissions are not enough for an internal queue: see
- * {@link QueueKind}. Every method throws {@link AccessRefusedException} when a permission is missing.
+ * {@link QueueKind}. A passive vhost refuses publishing and reading, even to the operator. Every method throws {@link AccessRefusedException} when a permission is missing.
  */
 public final class UserRights {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
@@ -122,7 +122,19 @@ public final class UserRights {
 
     /** For consuming, getting and purging. */
     public void readQueue(QueueName queue) {
+        lookIntoQueue(queue);
+        refuseIfPassive(queue.vhost());
+    }
+
+    /** For seeing messages without taking them. */
+    public void lookIntoQueue(QueueName queue) {
         check(Permission.READ, queue);
+    }
+
+    private void refuseIfPassive(VhostName vhost) {
+        if (permissions.isPassive(vhost)) {
+            throw new AccessRefusedException(vhost);
+        }
     }
 
     /** For taking messages of an exchange, by bindings that are checked on their own. */
@@ -151,6 +163,7 @@ public final class UserRights {
     /** Checks that the user may publish to the exchange at all. The result then checks the key of each message. */
     public RoutingKeys publish(ExchangeName exchange) {
         check(Permission.WRITE, exchange);
+        refuseIfPassive(exchange.vhost());
         return hasTopics(exchange) ? key -> checkTopic(Permission.WRITE, exchange, key) : ANY_KEY;
     }
 

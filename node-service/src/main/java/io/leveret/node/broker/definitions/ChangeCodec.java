@@ -32,7 +32,6 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -48,6 +47,7 @@ public final class ChangeCodec {
     private static final int DELETE_PARAMETER = 25;
     private static final int PUT_GLOBAL = 26;
     private static final int DELETE_GLOBAL = 27;
+    private static final int REPLICATED = 47;
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
@@ -81,6 +81,9 @@ public final class ChangeCodec {
             writeGlobal(out, InternalCodec.stored(release));
         } else if (change instanceof DefinitionChange.SetMigration migration) {
             writeGlobal(out, InternalCodec.stored(migration));
+        } else if (change instanceof DefinitionChange.SetReplication set) {
+            out.putByte(PUT_PARAMETER);
+            Records.write(out, InternalCodec.stored(set.vhost(), set.replication()));
         } else {
             writeSettings(out, (DefinitionChange.SetVhostSettings) change);
         }
@@ -231,6 +234,14 @@ public final class ChangeCodec {
 
     private static void topology() {
         form(
+                REPLICATED,
+                DefinitionChange.Replicated.class,
+                (out, c) -> {
+                    out.putText(c.vhost().value());
+                    write(out, c.change());
+                },
+                ChangeCodec::replicated);
+        form(
                 40,
                 DeclareExchange.class,
                 (out, c) -> Records.write(out, c.exchange()),
@@ -268,12 +279,17 @@ public final class ChangeCodec {
                     c.exchanges().forEach(each -> writeNamed(out, each.vhost(), each.value()));
                 },
                 in -> new DeleteLost(
-                        list(in, each -> new QueueName(vhost(each), each.getText())),
-                        list(in, each -> new ExchangeName(vhost(each), each.getText()))));
+                        in.getList(each -> new QueueName(vhost(each), each.getText())),
+                        in.getList(each -> new ExchangeName(vhost(each), each.getText()))));
     }
 
-    private static <T> List<T> list(RecordReader in, Function<RecordReader, T> element) {
-        return Records.list(in, element);
+    private static DefinitionChange replicated(RecordReader in) {
+        VhostName vhost = vhost(in);
+        int tag = in.getByte();
+        if (tag == REPLICATED) {
+            throw new CodecException("a replicated change within another");
+        }
+        return new DefinitionChange.Replicated(vhost, read(in, tag));
     }
 
     private static void writeNamed(RecordWriter out, VhostName vhost, String name) {

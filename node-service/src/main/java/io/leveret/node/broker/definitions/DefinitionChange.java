@@ -235,6 +235,34 @@ public sealed interface DefinitionChange {
         }
     }
 
+    /** Replaces the previous revision of a vhost's {@link Replication}. */
+    record SetReplication(VhostName vhost, Replication replication) implements Internal {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            Replication current = edit.internal.replications().get(vhost);
+            if (!edit.vhosts.containsKey(vhost)) {
+                return AccessRules.noVhost(vhost);
+            } else if (current != null && current.revision() + 1 != replication.revision()) {
+                return Outcome.refused(
+                        Outcome.RefusalKind.STALE,
+                        "the replication of vhost '" + vhost + "' has just changed. Try again");
+            }
+            return SettingRules.setInternal(
+                    edit, current, replication, edit.internal.withReplication(vhost, replication));
+        }
+    }
+
+    /** A change that a replication link brings. It is refused after a promotion, of which the link may not know yet. */
+    record Replicated(VhostName vhost, DefinitionChange change) implements DefinitionChange {
+        @Override
+        public Outcome perform(ImageEdit edit) {
+            Replication current = edit.internal.replications().getOrDefault(vhost, Replication.NONE);
+            return current.role() == Replication.Role.PASSIVE
+                    ? change.perform(edit)
+                    : Outcome.refused(Outcome.RefusalKind.STALE, "vhost '" + vhost + "' is no longer passive");
+        }
+    }
+
     /** Declares an exchange. Changes nothing if an exchange with these properties exists. */
     record DeclareExchange(ExchangeDefinition exchange) implements DefinitionChange {
         @Override

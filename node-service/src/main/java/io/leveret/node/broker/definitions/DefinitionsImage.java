@@ -179,6 +179,14 @@ public final class DefinitionsImage {
         return internal.vhostSettings().getOrDefault(vhost, VhostSettings.DEFAULT);
     }
 
+    public Replication replication(VhostName vhost) {
+        return internal.replications().getOrDefault(vhost, Replication.NONE);
+    }
+
+    public Replication.Role role(VhostName vhost) {
+        return replication(vhost).role();
+    }
+
     public @Nullable ExchangeDefinition exchange(ExchangeName name) {
         return in(exchanges, name.vhost()).get(name.value());
     }

@@ -27,9 +27,9 @@ public final class ImageCodec {
 
     public static void write(RecordWriter out, DefinitionsImage image) {
         out.putByte(VERSION);
-        all(out, image.vhosts.values(), Records::write);
-        all(out, image.users.values(), Records::write);
-        all(out, image.userLimits.entrySet(), (to, entry) -> {
+        out.putList(image.vhosts.values(), Records::write);
+        out.putList(image.users.values(), Records::write);
+        out.putList(image.userLimits.entrySet(), (to, entry) -> {
             to.putText(entry.getKey().value());
             FieldValues.writeTable(to, entry.getValue());
         });
@@ -37,8 +37,8 @@ public final class ImageCodec {
         nested(out, image.topicPermissions, Records::write);
         nested(out, image.policies, Records::write);
         nested(out, image.operatorPolicies, Records::write);
-        all(out, InternalCodec.storedParameters(image), Records::write);
-        all(out, InternalCodec.storedGlobals(image), (to, global) -> {
+        out.putList(InternalCodec.storedParameters(image), Records::write);
+        out.putList(InternalCodec.storedGlobals(image), (to, global) -> {
             to.putText(global.name());
             FieldValues.write(to, global.value());
         });
@@ -46,11 +46,11 @@ public final class ImageCodec {
         List<QueueDefinition> queues = image.vhosts.keySet().stream()
                 .flatMap(vhost -> image.allQueues(vhost).values().stream())
                 .toList();
-        all(out, queues, (to, queue) -> {
+        out.putList(queues, (to, queue) -> {
             Records.write(to, queue);
             Records.write(to, image.owners.get(queue.name()));
         });
-        all(out, image.bySource.values().stream().flatMap(Collection::stream).toList(), Records::write);
+        out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), Records::write);
     }
 
     /**
@@ -115,15 +115,9 @@ public final class ImageCodec {
         return edit.image();
     }
 
-    private static <T> void all(RecordWriter out, Collection<T> elements, BiConsumer<RecordWriter, T> write) {
-        out.putVar(elements.size());
-        elements.forEach(each -> write.accept(out, each));
-    }
-
     private static <K, T> void nested(
             RecordWriter out, TreePMap<VhostName, TreePMap<K, T>> byVhost, BiConsumer<RecordWriter, T> write) {
-        all(
-                out,
+        out.putList(
                 byVhost.values().stream()
                         .flatMap(each -> each.values().stream())
                         .toList(),

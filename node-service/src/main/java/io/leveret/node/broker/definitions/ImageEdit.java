@@ -140,7 +140,7 @@ final class ImageEdit {
         policies = policies.minus(name);
         operatorPolicies = operatorPolicies.minus(name);
         parameters = parameters.minus(name);
-        internal = internal.withSettings(name, null);
+        internal = internal.withSettings(name, null).withReplication(name, null);
         vhosts = vhosts.minus(name);
         vhostsDeleted.add(name);
     }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,10 @@ final class InternalCodec {
 
     /** The change that a stored parameter stands for. */
     static DefinitionChange put(ParameterDefinition stored) {
+        if (ReservedNames.has(stored.component(), stored.name())
+                && stored.name().equals(ReservedNames.REPLICATION)) {
+            return new DefinitionChange.SetReplication(stored.vhost(), replication(table(stored.value())));
+        }
         return ReservedNames.has(stored.component(), stored.name())
                 ? new SetVhostSettings(stored.vhost(), settings(table(stored.value())))
                 : new PutParameter(stored);
@@ -113,6 +118,52 @@ final class InternalCodec {
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.SETTINGS, value, null);
     }
 
+    static ParameterDefinition stored(VhostName vhost, Replication replication) {
+        Replication.Copied copied = replication.copied();
+        Map<String, Object> value = new HashMap<>(Map.of(
+                "revision",
+                replication.revision(),
+                "role",
+                replication.role().name(),
+                "pair",
+                replication.pair().id(),
+                "term",
+                replication.pair().term(),
+                SOURCE,
+                replication.source(),
+                "epoch-base",
+                replication.epochBase(),
+                "users",
+                replication.users()));
+        value.put("copied-until", copied.untilMillis());
+        value.put("active-base", copied.activeBase());
+        value.put("active-index", copied.activeIndex());
+        value.put("active-revision", copied.activeRevision());
+        return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.REPLICATION, value, null);
+    }
+
+    private static Replication replication(Map<?, ?> value) {
+        return new Replication(
+                number(value, "revision"),
+                Stream.of(Replication.Role.values())
+                        .filter(each -> each.name().equals(value.get("role")))
+                        .findFirst()
+                        .orElse(Replication.Role.ACTIVE),
+                new Replication.Pair(value.get("pair") instanceof String id ? id : "", number(value, "term")),
+                texts(value, SOURCE),
+                number(value, "epoch-base"),
+                new Replication.Copied(
+                        number(value, "copied-until"),
+                        number(value, "active-base"),
+                        number(value, "active-index"),
+                        number(value, "active-revision")),
+                texts(value, "users"));
+    }
+
+    private static long number(Map<?, ?> value, String member) {
+        return value.get(member) instanceof Number number ? number.longValue() : 0;
+    }
+
     /** The global parameters of an image as they are stored, by name. */
     static Collection<Global> storedGlobals(DefinitionsImage image) {
         InternalState state = image.internal();
@@ -132,6 +183,7 @@ final class InternalCodec {
         List<ParameterDefinition> all = new ArrayList<>();
         image.vhosts().keySet().forEach(vhost -> all.addAll(image.parameters(vhost)));
         image.internal().vhostSettings().forEach((vhost, settings) -> all.add(stored(vhost, settings)));
+        image.internal().replications().forEach((vhost, replication) -> all.add(stored(vhost, replication)));
         all.sort(Comparator.comparing(ParameterDefinition::vhost)
                 .thenComparing(ParameterDefinition::component)
                 .thenComparing(ParameterDefinition::name));
@@ -162,7 +214,7 @@ final class InternalCodec {
                 texts(value, BROKERS),
                 Boolean.TRUE.equals(value.get(IS_BACK)),
                 texts(value, DRAINING),
-                value.get(STARTED_AT) instanceof Number millis ? millis.longValue() : 0,
+                number(value, STARTED_AT),
                 List.copyOf(held),
                 value.get(AUTHOR) instanceof String name && !name.isEmpty() && ShortString.fits(name)
                         ? new UserName(name)

@@ -14,32 +14,44 @@ import org.pcollections.TreePSet;
  * @param releases what each node has announced, by the name of the node
  * @param migration null when none is under way
  * @param vhostSettings of the vhosts for which any were ever set
+ * @param replications of the vhosts that belong to a pair of an active and a passive cluster
  */
 public record InternalState(
         TreePSet<String> featureFlags,
         TreePMap<String, Release> releases,
         @Nullable Migration migration,
-        TreePMap<VhostName, VhostSettings> vhostSettings) {
-    static final InternalState EMPTY = new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty());
+        TreePMap<VhostName, VhostSettings> vhostSettings,
+        TreePMap<VhostName, Replication> replications) {
+    static final InternalState EMPTY =
+            new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
     /** The release that a node runs in one boot, and the feature flags that it knows. */
     public record Release(String version, long boot, List<String> features) {}
 
     InternalState withFlag(String flag, boolean isOn) {
         return new InternalState(
-                isOn ? featureFlags.plus(flag) : featureFlags.minus(flag), releases, migration, vhostSettings);
+                isOn ? featureFlags.plus(flag) : featureFlags.minus(flag),
+                releases,
+                migration,
+                vhostSettings,
+                replications);
     }
 
     InternalState withRelease(String node, @Nullable Release release) {
-        return new InternalState(featureFlags, with(releases, node, release), migration, vhostSettings);
+        return new InternalState(featureFlags, with(releases, node, release), migration, vhostSettings, replications);
     }
 
     InternalState withMigration(@Nullable Migration next) {
-        return new InternalState(featureFlags, releases, next, vhostSettings);
+        return new InternalState(featureFlags, releases, next, vhostSettings, replications);
     }
 
     InternalState withSettings(VhostName vhost, @Nullable VhostSettings settings) {
-        return new InternalState(featureFlags, releases, migration, with(vhostSettings, vhost, settings));
+        return new InternalState(featureFlags, releases, migration, with(vhostSettings, vhost, settings), replications);
+    }
+
+    InternalState withReplication(VhostName vhost, @Nullable Replication replication) {
+        return new InternalState(
+                featureFlags, releases, migration, vhostSettings, with(replications, vhost, replication));
     }
 
     private static <K, V> TreePMap<K, V> with(TreePMap<K, V> map, K key, @Nullable V value) {

@@ -20,25 +20,12 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes single definitions as their fields, in the order of the record. Changes and images both use it. */
 final class Records {
-    private static final int FIRST_CAPACITY_MAX = 1024;
 
     private Records() {}
-
-    static <T> List<T> list(RecordReader in, Function<RecordReader, T> element) {
-        int count = in.getCount();
-        List<T> list = new ArrayList<>(Math.min(count, FIRST_CAPACITY_MAX));
-        for (int i = 0; i < count; i++) {
-            list.add(element.apply(in));
-        }
-        return List.copyOf(list);
-    }
 
     static Object present(RecordReader in) {
         Object value = FieldValues.read(in);
@@ -48,31 +35,26 @@ final class Records {
         return value;
     }
 
-    private static void strings(RecordWriter out, List<String> strings) {
-        out.putVar(strings.size());
-        strings.forEach(out::putText);
-    }
-
     static void write(RecordWriter out, VhostDefinition vhost) {
         out.putText(vhost.name().value());
         out.putText(vhost.description());
-        strings(out, vhost.tags());
+        out.putList(vhost.tags(), RecordWriter::putText);
     }
 
     static VhostDefinition vhost(RecordReader in) {
-        return new VhostDefinition(new VhostName(in.getText()), in.getText(), list(in, RecordReader::getText));
+        return new VhostDefinition(new VhostName(in.getText()), in.getText(), in.getList(RecordReader::getText));
     }
 
     static void write(RecordWriter out, UserDefinition user) {
         out.putText(user.name().value());
         out.putText(user.passwordHash());
         out.putText(user.hashingAlgorithm());
-        strings(out, user.tags());
+        out.putList(user.tags(), RecordWriter::putText);
     }
 
     static UserDefinition user(RecordReader in) {
         return new UserDefinition(
-                new UserName(in.getText()), in.getText(), in.getText(), list(in, RecordReader::getText));
+                new UserName(in.getText()), in.getText(), in.getText(), in.getList(RecordReader::getText));
     }
 
     static void write(RecordWriter out, PermissionDefinition permission) {

@@ -8,6 +8,8 @@ public final class ReservedNames {
     static final String SETTINGS_COMPONENT = "vhost-settings";
     static final String SETTINGS = "settings";
 
+    static final String REPLICATION = "leveret-replication";
+
     private ReservedNames() {}
 
     /** Whether no global parameter can have this name. */
@@ -16,7 +18,7 @@ public final class ReservedNames {
     }
 
     static boolean has(String component, String name) {
-        return component.equals(SETTINGS_COMPONENT) && name.equals(SETTINGS);
+        return component.equals(SETTINGS_COMPONENT) && (name.equals(SETTINGS) || name.equals(REPLICATION));
     }
 
     static void refuseIf(boolean isReserved, String name) {

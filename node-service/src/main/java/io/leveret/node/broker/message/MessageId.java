@@ -10,6 +10,19 @@ public record MessageId(long epoch, long index) implements Comparable<MessageId>
     /** Lower than every id of a message. */
     public static final MessageId ZERO = new MessageId(0, 0);
 
+    /** Higher than every id of a message. */
+    public static final MessageId LAST = new MessageId(Long.MAX_VALUE, 0);
+
+    /** The id after this one in its epoch. */
+    public MessageId next() {
+        return new MessageId(epoch, index + 1);
+    }
+
+    /** The lower of the two. */
+    public MessageId min(MessageId other) {
+        return compareTo(other) <= 0 ? this : other;
+    }
+
     @Override
     public int compareTo(MessageId other) {
         int byEpoch = Long.compare(epoch, other.epoch);

@@ -2,7 +2,10 @@ package io.leveret.node.broker.message;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -202,6 +205,15 @@ public final class RecordReader {
             index = toIndex;
         }
         return set;
+    }
+
+    /** See {@link RecordWriter#putList}. */
+    public <T> List<T> getList(Function<RecordReader, T> element) {
+        List<T> list = new ArrayList<>();
+        for (int left = getCount(); left > 0; left--) {
+            list.add(element.apply(this));
+        }
+        return List.copyOf(list);
     }
 
     public byte[] getBytes() {

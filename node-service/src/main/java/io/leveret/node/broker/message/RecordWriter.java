@@ -3,6 +3,8 @@ package io.leveret.node.broker.message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -134,6 +136,12 @@ public final class RecordWriter {
             before[0] = toEpoch;
             before[1] = toIndex;
         });
+    }
+
+    /** Writes the number of elements, and each of them. */
+    public <T> void putList(Collection<T> elements, BiConsumer<RecordWriter, T> element) {
+        putVar(elements.size());
+        elements.forEach(each -> element.accept(this, each));
     }
 
     public void putBytes(byte[] value) {

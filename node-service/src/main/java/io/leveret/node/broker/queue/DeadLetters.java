@@ -82,6 +82,10 @@ final class DeadLetters {
         return waiting.size() + inFlight;
     }
 
+    boolean areInFlight() {
+        return inFlight > 0 || isReading;
+    }
+
     /** Adds a message that must leave the queue. It is no longer ready. */
     void add(long epoch, long index, QueueEvent.Reason why) {
         waiting.add(new Leaving(new MessageId(epoch, index), why));

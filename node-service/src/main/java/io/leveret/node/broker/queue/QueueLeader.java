@@ -169,6 +169,18 @@ public final class QueueLeader {
         planTurn();
     }
 
+    /** Replication put a message of the active cluster into the state: it is ready. */
+    public void copied(MessageId id) {
+        // Only messages up to this id expire before their delivery.
+        lastPublished = id.compareTo(lastPublished) > 0 ? id : lastPublished;
+        merged(id);
+    }
+
+    /** Whether dead letters are on their way that would be dropped if their targets refused them. */
+    public boolean hasDeadLettersAtRisk() {
+        return !settings.isAtLeastOnce() && deadLetters.areInFlight();
+    }
+
     /** Opens a subscription. @throws SubscriptionRefusedException when exclusive use forbids it */
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options) {
         executor.assertInside();

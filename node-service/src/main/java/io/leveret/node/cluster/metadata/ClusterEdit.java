@@ -33,7 +33,7 @@ public final class ClusterEdit {
      */
     static final int RESULTS_PER_CLIENT_MAX = 4096;
 
-    private static final int GENERATION_SHIFT = 48;
+    static final int GENERATION_SHIFT = 48;
 
     DefinitionsImage definitions = DefinitionsImage.EMPTY;
     TreePMap<NodeName, ClusterNode> nodes = TreePMap.empty();

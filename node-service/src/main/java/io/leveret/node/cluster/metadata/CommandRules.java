@@ -106,6 +106,9 @@ final class CommandRules {
         if (command.change() instanceof DefinitionChange.DeclareQueue declare) {
             return declare(edit, new Declare(declare, List.of()));
         }
+        if (command.change() instanceof DefinitionChange.SetReplication set) {
+            return EpochRanges.set(edit, set);
+        }
         return edit.define(command.change());
     }
 
@@ -133,7 +136,7 @@ final class CommandRules {
         edit.put(new QueuePlacement(
                 command.change().queue().name(),
                 edit.incarnation(),
-                first,
+                EpochRanges.first(edit, command.change().queue().name().vhost()),
                 nodes.get(0),
                 first,
                 true,
@@ -334,6 +337,7 @@ final class CommandRules {
             return stale("the generation is " + edit.generation);
         }
         edit.generation = command.generation();
+        EpochRanges.skipLost(edit);
         return Outcome.UPDATED;
     }
 

@@ -19,7 +19,10 @@ public enum Feature {
     /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not tell its peers how far it has come. */
     DISK_RECOVERY("Recognise a data folder that was away or set back, and merge its messages"),
     /** An older node counts internal queues when it applies a declaration under the limit max-queues. */
-    INTERNAL_QUEUES("Do not count internal queues against max-queues");
+    INTERNAL_QUEUES("Do not count internal queues against max-queues"),
+
+    /** An older node knows no passive vhost, and cannot read a copied message. */
+    PASSIVE_CLUSTERS("Replicate the queues of a vhost to or from another cluster");
 
     private final String description;
 

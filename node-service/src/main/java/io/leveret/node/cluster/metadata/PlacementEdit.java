@@ -92,6 +92,12 @@ final class PlacementEdit {
         lead(to, Promotion.Kind.MOVED);
     }
 
+    /** The same leader begins an epoch above this one. */
+    void raise(long above) {
+        epoch = cluster.next(Math.max(epoch, above));
+        isOpened = false;
+    }
+
     void merged(NodeName node) {
         change(node, each -> each.withAbandoned(false));
     }

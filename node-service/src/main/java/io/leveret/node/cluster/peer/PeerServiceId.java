@@ -28,7 +28,9 @@ public enum PeerServiceId {
     /** Asks a leader to let a mirror begin again that a fault has broken. */
     BROKEN_MIRRORS(12),
     /** Asks how far a node's data folder has come, and whether its metadata is the same. */
-    PROGRESS(13);
+    PROGRESS(13),
+    /** The calls of a replication link, for the queues that a node leads. */
+    COPIES(14);
 
     private final int number;
 

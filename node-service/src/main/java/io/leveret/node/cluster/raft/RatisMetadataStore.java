@@ -7,6 +7,7 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsListener;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ChangeProposals;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;

@@ -67,6 +67,10 @@ final class AssignedReplicas {
 
     /** Follows a change of the metadata. */
     void apply(ClusterDelta delta, ClusterImage image) {
+        // First, so that the leader of a new epoch never serves in a vhost that has become passive.
+        if (delta.isReload() || delta.definitions().hasParameters()) {
+            configureRoles(image);
+        }
         if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodes)) {
             reload(image);
             return;
@@ -86,6 +90,14 @@ final class AssignedReplicas {
                     .forEach(queue -> configure(queue.name(), image));
         }
         configured = image.definitions();
+    }
+
+    private void configureRoles(ClusterImage image) {
+        for (VhostName vhost : image.definitions().internal().replications().keySet()) {
+            if (configured.role(vhost) != image.definitions().role(vhost)) {
+                image.placements(vhost).forEach(each -> configure(each.queue(), image));
+            }
+        }
     }
 
     private void reload(ClusterImage image) {
@@ -159,6 +171,7 @@ final class AssignedReplicas {
 
     private QueuePolicy policy(QueueDefinition definition, ClusterImage image) {
         return QueuePolicy.of(
-                definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodes);
+                        definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodes)
+                .in(image.definitions().role(definition.name().vhost()));
     }
 }

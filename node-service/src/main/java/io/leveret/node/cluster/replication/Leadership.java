@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.MessageTrace;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
@@ -14,16 +15,21 @@ import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.QueueEnd;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLeader;
+import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.RecentMessages;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.replication.core.ChannelKey;
+import io.leveret.node.cluster.replication.core.CopyAnswer;
+import io.leveret.node.cluster.replication.core.CopyCall;
+import io.leveret.node.cluster.replication.core.CopySessions;
 import io.leveret.node.cluster.replication.core.Handover;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderOutput;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.PlannedMove;
+import io.leveret.node.cluster.replication.core.QueueMode;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
@@ -36,6 +42,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +82,11 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private boolean isUrgent;
 
     private @Nullable ConfirmTrace trace;
+
+    /** Null until a replication link calls. */
+    private @Nullable CopySessions copies;
+
+    private QueueMode mode;
     private boolean isEnded;
     private boolean isPaused;
     private boolean isEnding;
@@ -83,6 +96,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         this.replica = replica;
         this.context = replica.context();
         this.disk = replica.disk();
+        this.mode = policy.mode();
         this.windows = new MirrorWindows(context.unanswered);
         this.streams = new MirrorStreams(replica.links(), windows);
         this.backfill = new BackfillReader(replica);
@@ -91,6 +105,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         RunSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
+        core.epochBase(context.store.image().replication(replica.name().vhost()).epochBase());
         this.commits = new CommitWatch(context.clock.nanoTime());
         DeadLetterSink sink = context.deadLetters()
                 .sinkOf(
@@ -150,11 +165,36 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
         restores.configure(policy.queue());
+        if (mode != policy.mode()) {
+            mode = policy.mode();
+            serve();
+        }
     }
 
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
-        restores.put(page, answer);
-        replica.batchEnd().plan();
+        if (mode == QueueMode.SERVING) {
+            restores.put(page, answer);
+            replica.batchEnd().plan();
+        } else {
+            answer.completeExceptionally(new QueueUnavailableException(
+                    Replication.refusal(replica.name().vhost())));
+        }
+    }
+
+    /** See {@link CopySessions#call}. */
+    void copy(CopyCall call, AtomicLong budget, Consumer<CopyAnswer> then) {
+        if (copies == null) {
+            copies = new CopySessions(
+                    core,
+                    queue,
+                    (wanted, read) ->
+                            disk.readCopies(wanted, found -> replica.executor().run(() -> read.accept(found))),
+                    () -> mode);
+        }
+        copies.call(call, budget, context.clock.nanoTime(), then);
+        if (call instanceof CopyCall.Put) {
+            replica.batchEnd().plan();
+        }
     }
 
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
@@ -165,6 +205,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         }
         queue.committed(core.durable(), core.state().end());
         restores.endOfBatch();
+        if (copies != null) {
+            copies.endOfBatch();
+        }
         if (isUrgent) {
             isUrgent = false;
             streams.flush(core);
@@ -190,6 +233,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     void tick(long nowNanos) {
         core.tick(nowNanos);
         backfill.retry();
+        if (copies != null) {
+            copies.tick(nowNanos);
+        }
         watchCommits(nowNanos);
     }
 
@@ -269,7 +315,10 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     private void serve() {
         core.refusePublishes(isPaused || !plannedMove.mayPublish());
-        if (isPaused || !plannedMove.mayDeliver() || context.deliveredAtStop.isNoted(replica.generation())) {
+        if (isPaused
+                || mode != QueueMode.SERVING
+                || !plannedMove.mayDeliver()
+                || context.deliveredAtStop.isNoted(replica.generation())) {
             queue.pause();
         } else {
             queue.resume();
@@ -302,6 +351,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         if (trace != null) {
             trace.end();
         }
+        if (copies != null) {
+            copies.end();
+        }
         restores.end();
         lost.close();
         windows.close();
@@ -332,7 +384,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void lastConsumerLeft() {
-        if (!replica.isAutoDelete()) {
+        // A switchover disconnects the consumers, and they return at the other cluster.
+        if (!replica.isAutoDelete() || mode != QueueMode.SERVING) {
             return;
         }
         if (isConsumerLost) {
@@ -414,6 +467,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
+        if (mode == QueueMode.PASSIVE) {
+            return null;
+        }
         restores.publishing();
         MessageId id = queue.publish(message, origin, floor, isResent);
         if (trace != null && id != null) {

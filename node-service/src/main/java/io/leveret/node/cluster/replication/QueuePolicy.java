@@ -4,18 +4,34 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.replication.core.LeaderSettings;
+import io.leveret.node.cluster.replication.core.QueueMode;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a queue that follow from its arguments and its policy. */
-record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy) {
+record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
+    /** The same in a vhost with this role. */
+    QueuePolicy in(Replication.Role role) {
+        return new QueuePolicy(
+                queue,
+                replication,
+                isLazy,
+                switch (role) {
+                    case ACTIVE -> QueueMode.SERVING;
+                    case YIELDING -> QueueMode.PAUSED;
+                    case PASSIVE -> QueueMode.PASSIVE;
+                });
+    }
+
     /** @param nodes the number of nodes that hold queues, running or not */
     static QueuePolicy of(QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int nodes) {
         return new QueuePolicy(
                 QueueSettings.of(definition, policy.definition()),
                 leaderSettings(definition, policy.mirroring(), settings, nodes),
-                isLazy(definition, policy));
+                isLazy(definition, policy),
+                QueueMode.SERVING);
     }
 
     private static boolean isLazy(QueueDefinition definition, EffectivePolicy policy) {

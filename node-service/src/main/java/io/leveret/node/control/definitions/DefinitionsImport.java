@@ -6,6 +6,7 @@ import io.leveret.model.view.ImportReport;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.definitions.ImportPlan.Step;
 import io.leveret.node.control.http.Await;
@@ -145,6 +146,10 @@ public final class DefinitionsImport {
 
     /** A change that the definitions still allow was refused for a limit of the node, and so would the rest be. */
     private void refused(Step step, String reason) {
+        if (PassiveGuard.refusal(step.change(), store.image()) != null) {
+            step.entry().skip(reason);
+            return;
+        }
         if (!step.change().applyTo(store.image()).outcome().isRefused()) {
             throw ControlRefusal.badRequest("the import stopped at "
                     + step.entry().place() + ": " + reason + ". Then import the file again to add the rest");

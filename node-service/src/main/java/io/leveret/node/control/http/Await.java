@@ -60,8 +60,8 @@ public final class Await {
         if (fault instanceof BrokerException refused) {
             return refusal(refused);
         }
-        if (fault instanceof AccessRefusedException) {
-            return ControlRefusal.accessRefused();
+        if (fault instanceof AccessRefusedException refused) {
+            return ControlRefusal.of(refused);
         }
         if (fault instanceof DefinitionsUnavailableException) {
             return ControlRefusal.unknownOutcome(String.valueOf(fault.getMessage()));

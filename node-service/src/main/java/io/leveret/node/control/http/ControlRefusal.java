@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.broker.auth.AccessRefusedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,10 @@ public final class ControlRefusal extends RuntimeException {
 
     public static ControlRefusal accessRefused() {
         return new ControlRefusal(401, "not_authorised", "Access refused.");
+    }
+
+    static ControlRefusal of(AccessRefusedException refused) {
+        return refused.isPassive() ? badRequest(String.valueOf(refused.getMessage())) : accessRefused();
     }
 
     /** Nothing was changed, so the client may ask another node. */

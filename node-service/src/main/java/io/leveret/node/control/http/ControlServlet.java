@@ -73,7 +73,7 @@ public final class ControlServlet extends HttpServlet {
                             ? guard.introduction(header(request, ControlSignature.NONCE_HEADER))
                             : Map.of());
         } catch (AccessRefusedException e) {
-            ControlRefusal refusal = ControlRefusal.accessRefused();
+            ControlRefusal refusal = ControlRefusal.of(e);
             return new Answer(refusal.status(), refusal.body(), Map.of());
         } catch (IllegalArgumentException e) {
             // Names and definitions refuse wrong values in this way, with a sentence for the user.

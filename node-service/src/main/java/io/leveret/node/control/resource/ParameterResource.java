@@ -11,6 +11,7 @@ import io.leveret.node.bridge.federation.UpstreamReader;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.ControlRefusal;
@@ -159,6 +160,13 @@ public final class ParameterResource {
     }
 
     private Answer delete(ControlRequest request) {
+        // This is how release 0.3.0 promoted a vhost.
+        if (request.part("component").equals(ShovelReader.COMPONENT)
+                && request.part("name").equals(Replication.LINK_NAME)
+                && image().role(request.vhost()) == Replication.Role.PASSIVE) {
+            new StandbyResource(resources).promote(request);
+            return Answer.done();
+        }
         ParameterDefinition current = current(request);
         if (current == null && !COMPONENTS.contains(request.part("component"))) {
             throw ControlRefusal.notFound();

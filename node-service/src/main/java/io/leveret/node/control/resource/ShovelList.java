@@ -7,6 +7,8 @@ import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.bridge.shovel.ShovelReport;
 import io.leveret.node.bridge.shovel.StaticShovels;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.scope.ControlScope;
@@ -70,15 +72,21 @@ final class ShovelList {
                 .filter(each -> each.component().equals(ShovelReader.COMPONENT))
                 .forEach(each -> {
                     ShovelView view = dynamic.get(new Key(each.vhost().value(), each.name()));
-                    shovels.add(view == null ? idle(each) : view);
+                    shovels.add(view == null ? idle(each, image.definitions()) : view);
                 });
         fixed.values().stream()
                 .filter(each -> which.test(new VhostName(each.vhost())))
                 .forEach(shovels::add);
+        List<ShovelView> links = new StandbyList(resources).asShovels(which);
+        shovels.removeIf(each -> links.stream().anyMatch(link -> Key.of(link).equals(Key.of(each))));
+        shovels.addAll(links);
         return shovels;
     }
 
-    private static ShovelView idle(ParameterDefinition parameter) {
+    private static ShovelView idle(ParameterDefinition parameter, DefinitionsImage image) {
+        if (image.role(parameter.vhost()) != Replication.Role.ACTIVE) {
+            return ShovelReport.resting(parameter);
+        }
         boolean isPaused =
                 parameter.value() instanceof Map<?, ?> value && Boolean.TRUE.equals(value.get(ShovelReader.PAUSED));
         return ShovelReport.idle(parameter, isPaused);

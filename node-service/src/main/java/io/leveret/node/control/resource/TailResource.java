@@ -37,7 +37,7 @@ public final class TailResource {
 
     private Answer tail(ControlRequest request) {
         QueueName name = QueueResource.name(request);
-        resources.rights(request).readQueue(name);
+        resources.rights(request).lookIntoQueue(name);
         Delegation nodes = new Delegation(resources.cluster());
         QueuePlacement queue = nodes.queue(name);
         // This refuses an exclusive queue, whose messages only its connection may read.

@@ -16,6 +16,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.metrics.LocalFigures;
+import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
@@ -50,6 +51,7 @@ public record ControlScope(
         Planner planner,
         MessageMoves moves,
         Bridges bridges,
+        ReplicationLinks links,
         List<ShovelDefinition> staticShovels,
         Listeners listeners,
         BrokerEvents events,

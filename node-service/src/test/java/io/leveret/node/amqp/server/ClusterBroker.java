@@ -122,6 +122,7 @@ final class ClusterBroker implements AutoCloseable {
                             new Permissions(store),
                             ClusterReplies.register(queues, transport, loops.next(), randomness),
                             UsageElsewhere.NOWHERE,
+                            null,
                             () -> false),
                     loops,
                     clock,

@@ -78,6 +78,7 @@ final class MemoryBroker implements AutoCloseable {
                         new Permissions(definitions),
                         new LocalReplies(new SecureRandomness(), () -> 1),
                         UsageElsewhere.NOWHERE,
+                        null,
                         this::askDisk),
                 loops,
                 new SystemClock(),

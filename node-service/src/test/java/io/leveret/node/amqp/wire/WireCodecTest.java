@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class WireCodecTest {
@@ -49,7 +50,7 @@ class WireCodecTest {
     void everyMethodIsDecodedAsItWasEncoded() throws ReflectiveOperationException {
         Random random = new Random(1);
         List<Class<?>> records = allMethods();
-        assertThat(records).hasSize(64);
+        assertThat(records).hasSize(65);
         for (Class<?> type : records) {
             for (int i = 0; i < 20; i++) {
                 Method method = random(type, random);
@@ -198,7 +199,7 @@ class WireCodecTest {
 
     private static List<Class<?>> allMethods() {
         return Arrays.stream(Method.class.getPermittedSubclasses())
-                .flatMap(group -> Arrays.stream(group.getPermittedSubclasses()))
+                .flatMap(group -> group.isSealed() ? Arrays.stream(group.getPermittedSubclasses()) : Stream.of(group))
                 .<Class<?>>map(each -> each)
                 .toList();
     }

@@ -112,6 +112,7 @@ class CodecTest {
             }
         }
         kinds.add(DefinitionChange.Internal.class); // see InternalStateTest
+        kinds.add(DefinitionChange.Replicated.class); // see EpochRangesTest
         assertThat(kinds).containsExactlyInAnyOrder(DefinitionChange.class.getPermittedSubclasses());
     }
 

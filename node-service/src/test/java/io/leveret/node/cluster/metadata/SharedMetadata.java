@@ -64,6 +64,7 @@ public final class SharedMetadata {
         private final List<DefinitionsListener> definitionsListeners = new CopyOnWriteArrayList<>();
         private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
         private final ExecutorService applying;
+        private final ChangeProposals changes;
         private volatile ClusterImage applied;
         private volatile boolean isCutOff;
         private volatile boolean isClosed;
@@ -86,6 +87,8 @@ public final class SharedMetadata {
                         return thread;
                     },
                     new ThreadPoolExecutor.DiscardPolicy());
+            this.changes = new ChangeProposals(
+                    this, (newest, declare, asked) -> List.of(home(declare)), (command, author) -> propose(command));
         }
 
         /** Delays all further changes on this node until the stage completes. */
@@ -205,10 +208,7 @@ public final class SharedMetadata {
 
         @Override
         public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
-            return propose(
-                    change instanceof DefinitionChange.DeclareQueue declare
-                            ? new ClusterCommand.Declare(declare, List.of(home(declare)))
-                            : new ClusterCommand.Define(change));
+            return changes.submit(change, author);
         }
 
         private NodeName home(DefinitionChange.DeclareQueue declare) {

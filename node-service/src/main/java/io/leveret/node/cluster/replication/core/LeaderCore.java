@@ -139,6 +139,10 @@ public final class LeaderCore implements QueueLog {
         return state;
     }
 
+    LeaderLog log() {
+        return log;
+    }
+
     Rules rules() {
         return rules;
     }
@@ -335,6 +339,11 @@ public final class LeaderCore implements QueueLog {
             closeFormerChannels();
         }
         return true;
+    }
+
+    /** Epochs up to here may be those of another cluster, so a purge says nothing about their unknown ids. */
+    public void epochBase(long base) {
+        log.epochBase(base);
     }
 
     /** Takes the settings of a changed policy or configuration. */

@@ -19,6 +19,8 @@ final class LeaderLog implements QueueLog {
     private final ReplicaState state;
     private final InSyncSet inSync;
     private final LeaderOutput output;
+    private Consumer<TailEvent> watcher = event -> {};
+    private long epochBase;
     private long index;
     private MessageId committed = MessageId.ZERO;
     private MessageId durable = MessageId.ZERO;
@@ -59,6 +61,11 @@ final class LeaderLog implements QueueLog {
         MessageId id = nextId();
         if (event instanceof QueueEvent.Purged purged) {
             RunSet kept = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
+            if (epochBase > 0) {
+                // Another cluster may have the only copies of these.
+                kept.addAll(RunSet.range(MessageId.ZERO, new MessageId(Math.min(epochBase, epoch), 0))
+                        .minus(state.known()));
+            }
             put(new ReplicaRecord.Purged(id, purged, kept));
         } else {
             put(new ReplicaRecord.Queued(id, event));
@@ -80,6 +87,21 @@ final class LeaderLog implements QueueLog {
         if (!streams.isEmpty()) {
             output.stream(event, streams);
         }
+        watcher.accept(state.tail().getLast());
+    }
+
+    void epochBase(long base) {
+        epochBase = base;
+    }
+
+    /** Shows each further event, once it is applied. */
+    void watch(Consumer<TailEvent> by) {
+        watcher = by;
+    }
+
+    /** The metadata of the queue. */
+    ReplicaSet placement() {
+        return inSync.placement();
     }
 
     /** Settles messages that another replica knows to be settled. */

@@ -32,6 +32,13 @@ public record MessageCopy(
                 entry.expiresAtMillis());
     }
 
+    /** The same message with this body, and without its origin. */
+    MessageCopy withBody(byte[] body) {
+        Message other =
+                new Message(message.exchange(), message.routingKey(), message.header(), body, message.isPersistent());
+        return new MessageCopy(id, other, null, isRedelivered, priority, expiresAtMillis);
+    }
+
     /** The entry of the message in the state of a queue. @param isRedeliveredNow marks it as redelivered */
     public LiveMessage entry(boolean isRedeliveredNow) {
         int flags = (message.isPersistent() ? LiveMessage.PERSISTENT : 0)

@@ -323,16 +323,16 @@ public final class MirrorCore {
         }
         MessageId to = compareTo;
         RunSet mine = state.liveIds(compareFrom, to);
-        if (mine.runCount() > Reconciliation.RUNS_MAX) {
-            mine = mine.part(0, Reconciliation.RUNS_MAX);
+        if (mine.runCount() > Comparison.RUNS_MAX) {
+            mine = mine.part(0, Comparison.RUNS_MAX);
             to = mine.last();
         }
         // An id that is known only because of a duplicate was never settled: the duplicate is the message.
         RunSet known = state.known().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
         known.removeAll(state.dedupe().copies());
-        if (known.runCount() > Reconciliation.RUNS_MAX) {
-            known = known.part(0, Reconciliation.RUNS_MAX);
+        if (known.runCount() > Comparison.RUNS_MAX) {
+            known = known.part(0, Comparison.RUNS_MAX);
             to = known.last();
             mine = mine.within(compareFrom, to);
         }

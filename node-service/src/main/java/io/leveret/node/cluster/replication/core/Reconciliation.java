@@ -9,7 +9,6 @@ import io.leveret.node.cluster.replication.core.MirrorSession.Stage;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the mirrors of a leader up to date. It adopts members, cuts and compares all other replicas, backfills what
@@ -17,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". The stages are those of
  * {@link MirrorSession}.
  *
- * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link #RUNS_MAX} runs, {@link
+ * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link Comparison#RUNS_MAX} runs, {@link
  * #BACKFILLS_MAX} backfills at a time, and the ids of the messages that it lacks.
  */
 final class Reconciliation {
-    /** The most runs in one range. That is some 30 kB, and little enough work not to delay the queue. */
-    static final int RUNS_MAX = 4096;
+
     /** The most unanswered backfills of a mirror: one travels while the mirror writes the other. */
     private static final int BACKFILLS_MAX = 2;
 
@@ -176,17 +174,15 @@ final class Reconciliation {
     // ---- comparison
 
     private void compare(MirrorSession session, ReplicaMessage.Held held) {
-        MessageId[] to = {held.to()};
-        RunSet mine = liveUpTo(held.from(), held.to(), to);
-        RunSet its = held.live().within(held.from(), to[0]);
-        RunSet missing = mine.minus(its);
-        RunSet drop = its.minus(mine);
-        RunSet known = state.known().within(held.from(), to[0]);
+        Comparison compared = Comparison.of(state, held.from(), held.to(), held.live());
+        RunSet missing = compared.missing();
+        RunSet drop = compared.drop();
+        RunSet known = compared.known();
         if (rules.has(Rule.MISSING_IS_NOT_KNOWN)) {
             known.removeAll(missing);
         }
         session.missing.addAll(missing);
-        session.isCompared = to[0].compareTo(session.limit) >= 0;
+        session.isCompared = compared.to().compareTo(session.limit) >= 0;
         if (rules.has(Rule.JOIN_NEEDS_COMMITTED_COMPARISON)) {
             session.joinAfter = state.end();
         }
@@ -198,23 +194,13 @@ final class Reconciliation {
         output.send(
                 session.node(),
                 new ReplicaMessage.Compared(
-                        log.epoch(), session.id, session.controls, held.from(), to[0], drop, known));
+                        log.epoch(), session.id, session.controls, held.from(), compared.to(), drop, known));
         pump(session);
     }
 
     private boolean isAbandoned(int node) {
         ReplicaSet.Replica recorded = inSync.placement().replica(node);
         return recorded != null && recorded.isAbandoned();
-    }
-
-    /** The live ids from..to, but at most {@link #RUNS_MAX} runs. @param end set to the last id if there are more */
-    private RunSet liveUpTo(MessageId from, MessageId to, MessageId[] end) {
-        RunSet all = state.liveIds(from, to);
-        if (all.runCount() > RUNS_MAX) {
-            all = all.part(0, RUNS_MAX);
-            end[0] = all.last();
-        }
-        return all;
     }
 
     // ---- backfill
@@ -230,43 +216,11 @@ final class Reconciliation {
                 || session.controls - session.answeredControls >= BACKFILLS_MAX) {
             return;
         }
-        List<LiveMessage> wanted = new ArrayList<>();
-        long bytes = 0;
-        MessageId after = MessageId.ZERO;
-        while (wanted.size() < settings.syncBatchMessages() && bytes < settings.syncBatchBytes()) {
-            LiveMessage next = nextMissing(session.missing, after);
-            if (next == null) {
-                break;
-            }
-            bytes += next.bytes();
-            if (bytes > settings.syncBatchBytes() && !wanted.isEmpty()) {
-                break;
-            }
-            after = next.id();
-            wanted.add(next);
-        }
+        List<LiveMessage> wanted =
+                BackfillChoice.next(live, session.missing, settings.syncBatchMessages(), settings.syncBatchBytes());
         if (!wanted.isEmpty()) {
             session.isReading = true;
             output.readForBackfill(session, wanted);
-        }
-    }
-
-    /**
-     * The first message after an id that the mirror lacks; null if there is none. A settled message is passed over. It
-     * counts as missing until the settle is committed, because a new leader may undo it.
-     */
-    private @Nullable LiveMessage nextMissing(RunSet missing, MessageId after) {
-        MessageId from = after;
-        while (true) {
-            MessageId candidate = missing.firstAfter(from);
-            if (candidate == null) {
-                return null;
-            }
-            LiveMessage held = live.next(new MessageId(candidate.epoch(), candidate.index() - 1));
-            if (held == null || missing.contains(held.id())) {
-                return held;
-            }
-            from = held.id();
         }
     }
 
@@ -320,8 +274,8 @@ final class Reconciliation {
     private void answered(MirrorSession session, ReplicaMessage.Answer answer) {
         session.hasAnswered = true;
         MessageId end = state.end();
-        session.received = later(session.received, earlier(answer.received(), end));
-        session.durable = later(session.durable, earlier(answer.durable(), end));
+        session.received = later(session.received, answer.received().min(end));
+        session.durable = later(session.durable, answer.durable().min(end));
         session.answeredControls = Math.max(session.answeredControls, answer.controls());
         session.durableControls = Math.max(session.durableControls, answer.durableControls());
         pump(session);
@@ -329,10 +283,6 @@ final class Reconciliation {
 
     private static MessageId later(MessageId a, MessageId b) {
         return a.compareTo(b) >= 0 ? a : b;
-    }
-
-    private static MessageId earlier(MessageId a, MessageId b) {
-        return a.compareTo(b) <= 0 ? a : b;
     }
 
     void tick() {

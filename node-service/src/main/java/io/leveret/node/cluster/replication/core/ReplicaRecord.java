@@ -32,12 +32,20 @@ public sealed interface ReplicaRecord {
      *
      * @param event the messages that left
      * @param kept the messages that stay because they are out for delivery; a mirror that lacks one of them still has
-     *     to get it
+     *     to get it. In a pair of clusters, also the ids that only the other cluster may have
      */
     record Purged(MessageId id, QueueEvent.Purged event, RunSet kept) implements Event {}
 
-    /** A message that a lossy promotion had left behind is back in its old place. */
-    record Merged(MessageId id, MessageCopy copy) implements Event {}
+    /**
+     * A message that a lossy promotion had left behind is back in its old place.
+     *
+     * @param isFromActive the message comes from the active cluster instead, which decides even if it was settled here
+     */
+    record Merged(MessageId id, MessageCopy copy, boolean isFromActive) implements Event {
+        public Merged(MessageId id, MessageCopy copy) {
+            this(id, copy, false);
+        }
+    }
 
     /**
      * Another replica knows these ids to be settled, and the leader never had them. They must not be merged from a

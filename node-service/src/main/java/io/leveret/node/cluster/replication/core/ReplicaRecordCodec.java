@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * 10 transient duplicates id runs
  * 11 dead letters settled id source floor runs        floor is an id
  * 12 move announced       id begun(1) since syncWanted(1) runs
+ * 13 copied               entry id event              as merged, from the active cluster
  * 16 truncated            id
  * 17 cut begun            id ends dedupe
  * 18 cut                  id id runs runs
@@ -57,6 +58,7 @@ public final class ReplicaRecordCodec {
     static final int TRANSIENT_DUPLICATES = 10;
     static final int DEAD_LETTERS_SETTLED = 11;
     static final int MOVE_ANNOUNCED = 12;
+    static final int COPIED = 13;
     static final int TRUNCATED = 16;
     static final int CUT_BEGUN = 17;
     static final int CUT = 18;
@@ -77,8 +79,8 @@ public final class ReplicaRecordCodec {
             return queued.event() instanceof QueueEvent.Published ? PUBLISHED : QUEUED;
         } else if (record instanceof ReplicaRecord.Purged) {
             return PURGED;
-        } else if (record instanceof ReplicaRecord.Merged) {
-            return MERGED;
+        } else if (record instanceof ReplicaRecord.Merged merged) {
+            return merged.isFromActive() ? COPIED : MERGED;
         } else if (record instanceof ReplicaRecord.SettledElsewhere) {
             return SETTLED_ELSEWHERE;
         } else if (record instanceof ReplicaRecord.Freeze) {
@@ -249,10 +251,10 @@ public final class ReplicaRecordCodec {
                 LiveMessage entry = readEntry(in);
                 record = new ReplicaRecord.Queued(entry.id(), published(in));
             }
-            case MERGED -> {
+            case MERGED, COPIED -> {
                 LiveMessage entry = readEntry(in);
                 MessageId id = in.getId();
-                record = new ReplicaRecord.Merged(id, copy(entry, published(in)));
+                record = new ReplicaRecord.Merged(id, copy(entry, published(in)), type == COPIED);
             }
             case BACKFILLED -> {
                 LiveMessage entry = readEntry(in);
@@ -410,7 +412,7 @@ public final class ReplicaRecordCodec {
         described.get(bytes);
         RecordReader in = new RecordReader(bytes);
         int type = in.getByte();
-        if (type != PUBLISHED && type != MERGED && type != BACKFILLED) {
+        if (type != PUBLISHED && type != MERGED && type != COPIED && type != BACKFILLED) {
             throw new CodecException("no message in a record of type " + type);
         }
         LiveMessage entry = readEntry(in);

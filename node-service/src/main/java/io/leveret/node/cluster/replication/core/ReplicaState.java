@@ -214,7 +214,7 @@ public final class ReplicaState {
             lower.removeAll(purged.kept());
             learn(entry, lower);
         } else if (event instanceof ReplicaRecord.Merged merged) {
-            applyMerged(entry, merged.copy());
+            applyMerged(entry, merged);
         } else if (event instanceof ReplicaRecord.SettledElsewhere settled) {
             learn(entry, settled.ids());
         } else if (event instanceof ReplicaRecord.TransientDuplicates duplicates) {
@@ -276,8 +276,9 @@ public final class ReplicaState {
         }
     }
 
-    private void applyMerged(TailEvent entry, MessageCopy copy) {
-        if (known.contains(copy.id()) && rules.has(Rule.MERGE_SKIPS_KNOWN)) {
+    private void applyMerged(TailEvent entry, ReplicaRecord.Merged merged) {
+        MessageCopy copy = merged.copy();
+        if (!merged.isFromActive() && known.contains(copy.id()) && rules.has(Rule.MERGE_SKIPS_KNOWN)) {
             return;
         }
         entry.isMergedIn = live.add(copy.entry(true));

@@ -114,7 +114,7 @@ public final class TailEvent {
                     copy.isRedelivered(),
                     copy.priority(),
                     copy.expiresAtMillis());
-            return new ReplicaRecord.Merged(merged.id(), stripped);
+            return new ReplicaRecord.Merged(merged.id(), stripped, merged.isFromActive());
         }
         return event;
     }

@@ -41,6 +41,7 @@ class ReplicaRecordCodecTest {
                 new ReplicaRecord.Queued(ID, new QueueEvent.Settled(RunSet.range(1, 2, 5), QueueEvent.Reason.ACKED)),
                 new ReplicaRecord.Purged(ID, new QueueEvent.Purged(RunSet.range(1, 2, 5)), runs),
                 new ReplicaRecord.Merged(ID, copy),
+                new ReplicaRecord.Merged(ID, copy, true),
                 new ReplicaRecord.SettledElsewhere(ID, runs),
                 new ReplicaRecord.TransientDuplicates(ID, runs),
                 new ReplicaRecord.MoveAnnounced(ID, true, 3, true, runs),

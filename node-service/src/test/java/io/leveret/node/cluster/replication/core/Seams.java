@@ -88,6 +88,11 @@ public final class Seams {
         return MessageCopy.of(entry, m);
     }
 
+    /** The ids that are live or settled. */
+    public static RunSet known(ReplicaState state) {
+        return state.known().copy();
+    }
+
     /** The checkpoint that the journal stores when it removes old records. */
     public static byte[] checkpoint(ReplicaState state) {
         RecordWriter out = new RecordWriter(1024);

@@ -1,4 +1,4 @@
-package io.leveret.system.bridges;
+package io.leveret.system.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** PEM files of a private CA, a server named localhost, and a client named "client". */
-final class Certificates {
+public final class Certificates {
     private final Path folder;
 
-    Certificates(Path folder) throws Exception {
+    public Certificates(Path folder) throws Exception {
         this.folder = folder;
         X509Bundle authority = authority("ca");
         authority("other");
@@ -47,17 +47,17 @@ final class Certificates {
     }
 
     /** Replaces each $ with the folder of the files. */
-    String in(String text) {
+    public String in(String text) {
         return text.replace("$", folder.toString());
     }
 
     /** The query of a URI that passes {@link #settings}. */
-    String query() {
+    public String query() {
         return in("?cacertfile=$/ca.pem&certfile=$/client.pem&keyfile=$/client.key");
     }
 
     /** A RabbitMQ as in its official image, without statistics, whose AMQPS and HTTPS ask for client certificates. */
-    String settings() {
+    public String settings() {
         StringBuilder lines = new StringBuilder("""
                 management_agent.disable_metrics_collector = true
                 listeners.ssl.default = AMQPS_PORT

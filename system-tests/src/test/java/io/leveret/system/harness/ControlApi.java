@@ -1,12 +1,10 @@
-package io.leveret.system.operator;
+package io.leveret.system.harness;
 
 import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.HttpTransport;
 import io.leveret.model.control.SignedClient;
-import io.leveret.system.harness.BrokerCluster;
-import io.leveret.system.harness.Cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -14,19 +12,23 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
 /** Asks one chosen node through its control API, where the admin would ask any. Any thread. */
-final class ControlApi {
+public final class ControlApi {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Cluster cluster;
-    private final SignedClient client = new SignedClient(
-            new ControlSignature(Cluster.SECRET), System::currentTimeMillis, new SecureRandom()::nextBytes, false);
+    private final SignedClient client;
     private final HttpTransport transport = new HttpTransport(Duration.ofSeconds(5));
 
-    ControlApi(Cluster cluster) {
+    public ControlApi(Cluster cluster) {
         this.cluster = cluster;
+        this.client = new SignedClient(
+                new ControlSignature(cluster.secret()),
+                System::currentTimeMillis,
+                new SecureRandom()::nextBytes,
+                false);
     }
 
-    JsonNode get(int node, String path) throws IOException, InterruptedException {
+    public JsonNode get(int node, String path) throws IOException, InterruptedException {
         return send(node, "GET", path, "").json();
     }
 
@@ -35,7 +37,7 @@ final class ControlApi {
      * @param body JSON with single quotes
      * @throws IOException also when the node refuses
      */
-    BrokerCluster.Answer send(int node, String method, String path, String body)
+    public BrokerCluster.Answer send(int node, String method, String path, String body)
             throws IOException, InterruptedException {
         ControlResponse response = client.send(
                 ControlRequest.of(

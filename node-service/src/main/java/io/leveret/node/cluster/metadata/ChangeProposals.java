@@ -1,26 +1,22 @@
-package io.leveret.node.cluster.raft;
+package io.leveret.node.cluster.metadata;
 
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
-import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.DefinitionLimits;
-import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.ReplicaChoice;
+import io.leveret.node.broker.definitions.PassiveGuard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** Makes commands of changes to definitions, within their limits, and chooses the nodes of new queues. Any thread. */
-final class ChangeProposals {
+public final class ChangeProposals {
     private final MetadataStore store;
     private final ReplicaChoice choice;
     private final DefinitionLimits limits;
     private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> propose;
 
     /** @param propose proposes a command for an author */
-    ChangeProposals(
+    public ChangeProposals(
             MetadataStore store,
             ReplicaChoice choice,
             BiFunction<ClusterCommand, String, CompletionStage<Outcome>> propose) {
@@ -32,8 +28,18 @@ final class ChangeProposals {
         store.addListener(limits);
     }
 
-    CompletionStage<Outcome> submit(DefinitionChange change, String author) {
-        return limits.admit(change, store.cluster(), () -> propose(change, author));
+    public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
+        String refusal = PassiveGuard.refusal(change, store.image());
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(Outcome.refused(RefusalKind.PRECONDITION_FAILED, refusal));
+        }
+        DefinitionChange plain =
+                change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
+        // A queue needs a command of its own. A late one does no harm after a promotion.
+        return limits.admit(
+                plain,
+                store.cluster(),
+                () -> propose(plain instanceof DefinitionChange.DeclareQueue ? plain : change, author));
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change, String author) {

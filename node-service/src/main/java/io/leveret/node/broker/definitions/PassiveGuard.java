@@ -1,0 +1,87 @@
+package io.leveret.node.broker.definitions;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses changes that a replication link would undo. It decides before the proposal. Pure. */
+public final class PassiveGuard {
+    private PassiveGuard() {}
+
+    /** Why the change must be made in the active cluster; null if it may be made here. */
+    public static @Nullable String refusal(DefinitionChange change, DefinitionsImage before) {
+        List<VhostName> passive = before.internal.replications().keySet().stream()
+                .filter(vhost -> before.role(vhost) == Replication.Role.PASSIVE)
+                .toList();
+        if (passive.isEmpty()
+                || change instanceof DefinitionChange.Replicated
+                || change instanceof DefinitionChange.DeleteVhost
+                || (change instanceof DefinitionChange.DeleteQueue delete && before.owner(delete.queue()) != null)) {
+            return null;
+        }
+        DefinitionChange.Applied applied = change.applyTo(before);
+        UserName user = user(change);
+        for (VhostName vhost : passive) {
+            if (user == null ? isChanged(vhost, before, applied) : isUndone(user, vhost, before, applied.image())) {
+                return (user == null ? "" : "user '" + user + "' comes from the active cluster, because ")
+                        + Replication.refusal(vhost);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isChanged(VhostName vhost, DefinitionsImage before, DefinitionChange.Applied applied) {
+        List<Function<DefinitionsImage, Map<VhostName, ?>>> kinds = List.of(
+                image -> image.vhosts,
+                image -> image.policies,
+                image -> image.operatorPolicies,
+                image -> image.parameters,
+                image -> image.exchanges,
+                image -> image.queues,
+                image -> image.internalQueues,
+                image -> image.internal.vhostSettings());
+        // An image shares what did not change.
+        return kinds.stream()
+                        .anyMatch(kind -> kind.apply(before).get(vhost)
+                                != kind.apply(applied.image()).get(vhost))
+                || Stream.concat(applied.delta().bindingsAdded().stream(), applied.delta().bindingsRemoved().stream())
+                        .anyMatch(each -> each.source().vhost().equals(vhost));
+    }
+
+    /** A user who also works in an active vhost of this cluster can be changed here, except for the passive vhost. */
+    private static boolean isUndone(UserName user, VhostName vhost, DefinitionsImage before, DefinitionsImage after) {
+        if (!before.replication(vhost).users().contains(user.value())) {
+            return false;
+        }
+        boolean isOwn = before.vhosts.keySet().stream()
+                .anyMatch(
+                        each -> before.role(each) != Replication.Role.PASSIVE && before.permission(user, each) != null);
+        boolean isSameUser = Objects.equals(before.user(user), after.user(user))
+                && before.userLimits(user).equals(after.userLimits(user));
+        return !Objects.equals(before.permission(user, vhost), after.permission(user, vhost))
+                || !Objects.equals(before.topicPermissions.get(vhost), after.topicPermissions.get(vhost))
+                || !(isOwn || isSameUser);
+    }
+
+    private static @Nullable UserName user(DefinitionChange change) {
+        if (change instanceof DefinitionChange.PutUser put) {
+            return put.user().name();
+        } else if (change instanceof DefinitionChange.DeleteUser delete) {
+            return delete.user();
+        } else if (change instanceof DefinitionChange.SetUserLimit limit) {
+            return limit.user();
+        } else if (change instanceof DefinitionChange.PutPermission put) {
+            return put.permission().user();
+        } else if (change instanceof DefinitionChange.DeletePermission delete) {
+            return delete.user();
+        } else if (change instanceof DefinitionChange.PutTopicPermission put) {
+            return put.permission().user();
+        }
+        return change instanceof DefinitionChange.DeleteTopicPermission delete ? delete.user() : null;
+    }
+}

@@ -1,0 +1,94 @@
+package io.leveret.node.broker.definitions;
+
+import io.leveret.model.VhostName;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The part that a vhost plays in a pair of an active and a passive cluster. It has passwords.
+ *
+ * @param revision grows by one with each change, so that a change from an outdated image is refused
+ * @param source AMQP URIs of the other cluster; kept after a promotion, for the next switchover
+ * @param epochBase the queues of the vhost have epochs above it: see docs/internals/replication.md, "Passive clusters"
+ * @param users those who came from the active cluster, and are deleted when they are deleted there
+ */
+public record Replication(
+        long revision, Role role, Pair pair, List<String> source, long epochBase, Copied copied, List<String> users) {
+    /** The name under which lists of shovels show a replication link. */
+    public static final String LINK_NAME = "standby";
+
+    /** A vhost that belongs to no pair. */
+    public static final Replication NONE =
+            new Replication(0, Role.ACTIVE, Pair.NONE, List.of(), 0, Copied.NOTHING, List.of());
+
+    /** The names are stored. */
+    public enum Role {
+        ACTIVE,
+        /** Active, but a switchover has blocked its publishers and paused its deliveries. */
+        YIELDING,
+        PASSIVE
+    }
+
+    /**
+     * @param id random, and the same in both clusters: their message ids are comparable. Empty before the first contact
+     * @param term counts the promotions
+     */
+    public record Pair(String id, long term) {
+        public static final Pair NONE = new Pair("", 0);
+
+        public boolean isSame(Pair other) {
+            return !id.isEmpty() && id.equals(other.id);
+        }
+    }
+
+    /**
+     * How far a passive vhost had come when this was stored.
+     *
+     * @param untilMillis the copy was complete until then; 0: it is not complete
+     * @param activeBase with the next two: the epoch base, metadata index and revision that the active cluster had
+     */
+    public record Copied(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
+        public static final Copied NOTHING = new Copied(0, 0, 0, 0);
+    }
+
+    /** What clients are told. */
+    public static String refusal(VhostName vhost) {
+        return "vhost '" + vhost + "' is passive: it replicates from another cluster. Use the active cluster, or run"
+                + " 'leveretctl standby promote' here";
+    }
+
+    public Replication with(Role next) {
+        return new Replication(revision, next, pair, source, epochBase, copied, users);
+    }
+
+    public Replication with(Pair next) {
+        return new Replication(revision, role, next, source, epochBase, copied, users);
+    }
+
+    public Replication with(Copied next) {
+        return new Replication(revision, role, pair, source, epochBase, next, users);
+    }
+
+    public Replication withSource(List<String> uris) {
+        return new Replication(revision, role, pair, List.copyOf(uris), epochBase, copied, users);
+    }
+
+    public Replication withEpochBase(long base) {
+        return new Replication(revision, role, pair, source, base, copied, users);
+    }
+
+    public Replication withUsers(Collection<String> names) {
+        return new Replication(revision, role, pair, source, epochBase, copied, List.copyOf(names));
+    }
+
+    /** This as the next revision. */
+    public Replication revised() {
+        return new Replication(revision + 1, role, pair, source, epochBase, copied, users);
+    }
+
+    /** Without the URIs, because those have passwords. */
+    @Override
+    public String toString() {
+        return "Replication[" + role + ", revision " + revision + "]";
+    }
+}

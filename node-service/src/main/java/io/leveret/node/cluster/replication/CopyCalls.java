@@ -1,0 +1,148 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.peer.PeerAnswer;
+import io.leveret.node.cluster.peer.PeerRequests;
+import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.core.CopyAnswer;
+import io.leveret.node.cluster.replication.core.CopyCall;
+import io.leveret.node.cluster.replication.core.CopyCodec;
+import io.leveret.node.runtime.SerialExecutor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Takes the calls of a replication link to the leaders of their queues, with one request for each node. Any thread. Bound:
+ * about {@link #NODE_BYTES} of messages for each node and request.
+ */
+public final class CopyCalls {
+    private static final long NODE_BYTES = 2 << 20;
+    private static final long ANSWER_SECONDS_MAX = 10;
+
+    /** A call for one leadership, so that a replaced leader cannot answer. */
+    private record Bound(long incarnation, long epoch, CopyCall call) {}
+
+    private final NodeName self;
+    private final LocalReplicas replicas;
+    private final PeerRequests requests;
+
+    public CopyCalls(NodeName self, LocalReplicas replicas, PeerTransport transport, SerialExecutor executor) {
+        this.self = self;
+        this.replicas = replicas;
+        this.requests = PeerRequests.register(transport, PeerServiceId.COPIES, executor, this::asked);
+    }
+
+    /**
+     * @param isTaking whether pulls may bring messages
+     * @return an answer for each call; the stage does not fail
+     */
+    public CompletableFuture<List<CopyAnswer>> ask(
+            ClusterImage image, VhostName vhost, List<CopyCall.To> calls, boolean isTaking) {
+        CopyAnswer[] answers = new CopyAnswer[calls.size()];
+        Map<NodeName, Map<Integer, Bound>> byNode = new HashMap<>();
+        for (int at = 0; at < answers.length; at++) {
+            QueuePlacement queue =
+                    image.placement(new QueueName(vhost, calls.get(at).queue()));
+            NodeName leader = queue == null ? null : queue.leader();
+            if (queue == null || leader == null) {
+                answers[at] = new CopyAnswer.Refused(queue == null ? "it does not exist" : "it has no leader");
+            } else {
+                byNode.computeIfAbsent(leader, node -> new LinkedHashMap<>())
+                        .put(
+                                at,
+                                new Bound(
+                                        queue.incarnation(),
+                                        queue.epoch(),
+                                        calls.get(at).call()));
+            }
+        }
+        List<CompletableFuture<?>> asked = new ArrayList<>();
+        byNode.forEach((node, bound) -> {
+            List<Bound> list = List.copyOf(bound.values());
+            asked.add((node.equals(self) ? askHere(list, isTaking) : askThere(node, list, isTaking)).thenAccept(all -> {
+                Iterator<CopyAnswer> next = all.iterator();
+                bound.keySet().forEach(at -> answers[at] = next.next());
+            }));
+        });
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(done -> List.of(answers));
+    }
+
+    private CompletableFuture<List<CopyAnswer>> askHere(List<Bound> calls, boolean isTaking) {
+        AtomicLong budget = new AtomicLong(isTaking ? NODE_BYTES : 0);
+        List<CompletableFuture<CopyAnswer>> answers =
+                calls.stream().map(each -> askLeader(each, budget)).toList();
+        CopyAnswer late = new CopyAnswer.Refused(
+                "its leader on " + self + " has not answered in " + ANSWER_SECONDS_MAX + " seconds");
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                .handle((done, timeout) ->
+                        answers.stream().map(each -> each.getNow(late)).toList());
+    }
+
+    private CompletableFuture<CopyAnswer> askLeader(Bound bound, AtomicLong budget) {
+        CopyAnswer moved = new CopyAnswer.Refused("its leader is changing");
+        LocalReplica replica = replicas.replica(bound.incarnation);
+        if (replica == null) {
+            return CompletableFuture.completedFuture(moved);
+        }
+        CompletableFuture<CopyAnswer> answer = new CompletableFuture<>();
+        replica.executor().execute(() -> {
+            Leadership leading = replica.leading(bound.epoch);
+            String fault = replica.outOfService();
+            if (leading == null) {
+                answer.complete(fault == null ? moved : new CopyAnswer.Refused(fault));
+            } else {
+                leading.copy(bound.call, budget, answer::complete);
+            }
+        });
+        return answer;
+    }
+
+    private CompletableFuture<List<CopyAnswer>> askThere(NodeName node, List<Bound> calls, boolean isTaking) {
+        RecordWriter out = new RecordWriter();
+        out.putFlag(isTaking);
+        out.putList(calls, (to, each) -> {
+            to.putVar(each.incarnation);
+            to.putVar(each.epoch);
+            CopyCodec.write(to, each.call);
+        });
+        return requests.ask(node, out.view(), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS_MAX + 1))
+                .thenApply(answer -> answer instanceof PeerAnswer.Answered answered
+                        ? reader(answered.payload()).getList(CopyCodec::readAnswer)
+                        : Collections.<CopyAnswer>nCopies(
+                                calls.size(), new CopyAnswer.Refused("its leader on " + node + " does not answer")))
+                .toCompletableFuture();
+    }
+
+    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer question) {
+        RecordReader in = reader(question);
+        boolean isTaking = in.getFlag();
+        List<Bound> calls = in.getList(from -> new Bound(from.getVar(), from.getVar(), CopyCodec.readCall(from)));
+        return askHere(calls, isTaking).thenApply(answers -> {
+            RecordWriter out = new RecordWriter();
+            out.putList(answers, CopyCodec::write);
+            return out.view();
+        });
+    }
+
+    private static RecordReader reader(ByteBuffer payload) {
+        return new RecordReader(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining());
+    }
+}

@@ -1,0 +1,37 @@
+package io.leveret.node.cluster.replication.core;
+
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.RunSet;
+import java.util.List;
+
+/**
+ * What the replication link of a passive cluster asks the leader of a queue: see docs/internals/replication.md, "Passive
+ * clusters". A session begins with the range at {@link MessageId#ZERO}, on both sides, and ends with any failure.
+ */
+public sealed interface CopyCall {
+    /** Asks the passive leader for its messages from this id on. */
+    record Survey(long session, MessageId from) implements CopyCall {}
+
+    /** Shows the active leader what the passive one holds. */
+    record Compare(long session, CopyAnswer.Held held) implements CopyCall {}
+
+    /** Asks the active leader for the messages that the copy lacks, and for those that have left since the last pull. */
+    record Pull(long session) implements CopyCall {}
+
+    /**
+     * Changes the passive queue. Answered when the result is on all needed disks.
+     *
+     * @param known ids that the active leader knows, so that the way back can tell settled messages from unknown ones
+     */
+    record Put(long session, List<CopyPart> parts, RunSet known, RunSet removed) implements CopyCall {}
+
+    /**
+     * Reads the oldest of these messages at the passive leader, to set them aside.
+     *
+     * @param isLastingOnly skips messages that a restart may lose anyway
+     */
+    record Read(RunSet ids, boolean isLastingOnly) implements CopyCall {}
+
+    /** A call for the queue of this name in the link's vhost. */
+    record To(String queue, CopyCall call) {}
+}

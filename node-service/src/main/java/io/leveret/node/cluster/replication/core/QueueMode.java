@@ -1,0 +1,10 @@
+package io.leveret.node.cluster.replication.core;
+
+/** What a leader does for clients, by the role of its vhost. The order is the encoding. */
+public enum QueueMode {
+    SERVING,
+    /** A switchover has begun: publishes in flight and acks are taken, but nothing is delivered or expires. */
+    PAUSED,
+    /** Publishes are refused, too. Only the replication link changes the queue. */
+    PASSIVE
+}

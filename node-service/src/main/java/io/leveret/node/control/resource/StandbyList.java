@@ -1,0 +1,67 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.view.ShovelView;
+import io.leveret.model.view.StandbyView;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.passive.ReplicationLinks;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The vhosts that belong to a pair of clusters, with what the nodes report of their links. */
+record StandbyList(Resources resources) {
+    List<StandbyView> all(Predicate<VhostName> which) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        List<VhostName> vhosts =
+                image.internal().replications().keySet().stream().filter(which).toList();
+        ReplicationLinks links = resources.scope().links();
+        List<StandbyView> reported = vhosts.stream().anyMatch(each -> image.role(each) == Replication.Role.PASSIVE)
+                ? resources.cluster().ofAllNodes(links.here(), "/node/standby", StandbyView.class)
+                : List.of();
+        return vhosts.stream()
+                .map(vhost -> reported.stream()
+                        .filter(each ->
+                                each.vhost().equals(vhost.value()) && image.role(vhost) == Replication.Role.PASSIVE)
+                        .findFirst()
+                        .orElseGet(() -> links.stored(vhost, image.replication(vhost))))
+                .toList();
+    }
+
+    /** The links as shovels, which they were in release 0.3.0. Scripts read their lag there. */
+    List<ShovelView> asShovels(Predicate<VhostName> which) {
+        return all(which).stream()
+                .flatMap(each -> Stream.ofNullable(each.link()).map(link -> shovel(each, link)))
+                .toList();
+    }
+
+    private static ShovelView shovel(StandbyView vhost, StandbyView.Link link) {
+        Long lag = link.lagMillis();
+        return new ShovelView(
+                link.node(),
+                null,
+                Replication.LINK_NAME,
+                vhost.vhost(),
+                "static",
+                link.state(),
+                String.join(", ", vhost.source()),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                link.reason(),
+                link.moved(),
+                null,
+                0L,
+                link.waiting(),
+                lag == null ? null : lag / 1000,
+                "the replication of this vhost");
+    }
+}

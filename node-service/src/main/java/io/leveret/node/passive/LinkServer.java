@@ -1,0 +1,181 @@
+package io.leveret.node.passive;
+
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
+import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.replication.core.CopyCall;
+import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.WorkerPool;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the replication link of another cluster. Any node does, and keeps nothing between two requests but the encoded
+ * definitions: the leaders have the sessions. Any thread. Bound: one request for each channel of an administrator.
+ */
+public final class LinkServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
+    private static final int THREADS = 2;
+    private static final int WAITING_MAX = 10_000;
+    private static final int PAIR_ID_BYTES = 16;
+
+    private record Encoded(DefinitionsImage image, LinkAnswer.Snapshot snapshot) {}
+
+    private final LinkServices node;
+    private final WorkerPool polls = new WorkerPool("replication", THREADS, WAITING_MAX);
+
+    /** Changes of role block, and must not hold up the polls of other vhosts. */
+    private final WorkerPool changes = new WorkerPool("replication-roles", 1, WAITING_MAX);
+
+    private final Map<VhostName, Encoded> definitions = new ConcurrentHashMap<>();
+
+    public LinkServer(LinkServices node) {
+        this.node = node;
+    }
+
+    /** The stage does not fail: a refusal is an answer. */
+    public CompletionStage<byte[]> answer(VhostName vhost, byte[] request) {
+        // With older metadata a replaced leader could answer that nothing has changed.
+        return node.store()
+                .clusterUpToDate()
+                .thenComposeAsync(image -> answer(image, vhost, LinkRequest.decode(request)), polls)
+                .thenApplyAsync(LinkAnswer::encode, polls)
+                .exceptionally(LinkServer::refusal);
+    }
+
+    private static byte[] refusal(Throwable thrown) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof LinkException
+                || cause instanceof CodecException
+                || cause instanceof DefinitionsUnavailableException) {
+            return LinkAnswer.refusal(String.valueOf(cause.getMessage()));
+        }
+        LOG.error("a replication request failed unexpectedly", cause);
+        return LinkAnswer.refusal(Containment.reason(cause));
+    }
+
+    private CompletionStage<LinkAnswer> answer(ClusterImage image, VhostName vhost, LinkRequest request) {
+        if (!new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS)) {
+            return CompletableFuture.failedFuture(new LinkException(
+                    "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is off. Upgrade all its nodes"));
+        } else if (request instanceof LinkRequest.Poll poll) {
+            return poll(image, vhost, poll);
+        } else if (request instanceof LinkRequest.Hello) {
+            return CompletableFuture.completedFuture(new LinkAnswer(site(image, vhost), null, List.of()));
+        }
+        return CompletableFuture.supplyAsync(() -> change(new LocalVhost(node, vhost), request), changes);
+    }
+
+    private Site site(ClusterImage image, VhostName vhost) {
+        return Site.of(node.store().storeId(), image, vhost);
+    }
+
+    private CompletionStage<LinkAnswer> poll(ClusterImage image, VhostName vhost, LinkRequest.Poll poll) {
+        if (!poll.calls().stream()
+                .map(CopyCall.To::call)
+                .allMatch(each -> each instanceof CopyCall.Pull || each instanceof CopyCall.Compare)) {
+            throw new CodecException("a poll may only compare and pull");
+        }
+        Encoded known = definitions.get(vhost);
+        if (known == null || known.image != image.definitions()) {
+            known = new Encoded(image.definitions(), new VhostDefinitions(image.definitions(), vhost).snapshot());
+            definitions.keySet().retainAll(image.definitions().vhosts().keySet());
+            definitions.put(vhost, known);
+        }
+        LinkAnswer.Snapshot changed = known.snapshot.digest() == poll.digest() ? null : known.snapshot;
+        return node.leaders()
+                .ask(image, vhost, poll.calls(), poll.isTaking())
+                .thenApply(answers -> new LinkAnswer(site(image, vhost), changed, answers));
+    }
+
+    private LinkAnswer change(LocalVhost vhost, LinkRequest request) {
+        try {
+            if (request instanceof LinkRequest.Yield begin) {
+                List<String> back = checkedWayBack(vhost, begin.back());
+                vhost.change((current, image) ->
+                        requireActive(current).withSource(back).with(Replication.Role.YIELDING));
+                LOG.info("vhost '{}': a switchover has begun, so publishers are blocked", vhost.name());
+            } else if (request instanceof LinkRequest.HandOver handOver) {
+                vhost.change((current, image) -> requireYielding(current, handOver.revision())
+                        .with(Replication.Role.PASSIVE)
+                        .with(new Replication.Pair(
+                                current.pair().id(), current.pair().term() + 1))
+                        .with(new Replication.Copied(0, handOver.epochBase(), 0, 0)));
+                LOG.info("vhost '{}' is passive after a switchover", vhost.name());
+            } else if (request instanceof LinkRequest.Resume resume) {
+                vhost.change((current, image) ->
+                        requireYielding(current, resume.revision()).with(Replication.Role.ACTIVE));
+                LOG.warn("vhost '{}': the other cluster has cancelled the switchover", vhost.name());
+            } else {
+                vhost.change((current, image) -> attached(requireActive(current)));
+            }
+            return new LinkAnswer(site(node.store().cluster(), vhost.name()), null, List.of());
+        } catch (LinkException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    /** The revision of a yielding vhost names its switchover, and must stay. */
+    private Replication attached(Replication current) {
+        if (current.pair().id().isEmpty()) {
+            return current.with(newPair());
+        }
+        return current.role() == Replication.Role.ACTIVE ? current.revised() : current;
+    }
+
+    private Replication.Pair newPair() {
+        byte[] id = new byte[PAIR_ID_BYTES];
+        node.randomness().fill(id);
+        return new Replication.Pair(HexFormat.of().formatHex(id), 0);
+    }
+
+    /** Nothing is blocked unless this cluster can replicate from the other one afterwards. */
+    private List<String> checkedWayBack(LocalVhost vhost, List<String> given) throws LinkException {
+        Replication own = vhost.replication();
+        List<String> back = given.isEmpty() ? own.source() : given;
+        if (back.isEmpty()) {
+            throw new LinkException(
+                    "it has no address of this cluster yet. Give this cluster's AMQP URIs to 'standby switchover'");
+        }
+        try (OtherCluster other = OtherCluster.connect(back, vhost.name(), 0, node.clock())) {
+            Site site = other.ask(new LinkRequest.Hello()).site();
+            if (!site.pair().isSame(own.pair()) || site.role() != Replication.Role.PASSIVE) {
+                throw new LinkException(OtherCluster.shown(back) + " is not its passive cluster");
+            }
+            return back;
+        }
+    }
+
+    private static Replication requireActive(Replication current) throws LinkException {
+        if (current.role() == Replication.Role.PASSIVE) {
+            throw new LinkException("its vhost is passive");
+        }
+        return current;
+    }
+
+    private static Replication requireYielding(Replication current, long revision) throws LinkException {
+        if (current.role() != Replication.Role.YIELDING || current.revision() != revision) {
+            throw new LinkException("the switchover has ended there");
+        }
+        return current;
+    }
+
+    @Override
+    public void close() {
+        polls.close();
+        changes.close();
+    }
+}

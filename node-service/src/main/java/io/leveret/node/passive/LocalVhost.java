@@ -1,0 +1,204 @@
+package io.leveret.node.passive;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.EpochRanges;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.core.CopyAnswer;
+import io.leveret.node.cluster.replication.core.CopyCall;
+import io.leveret.node.cluster.replication.core.MessageCopy;
+import io.leveret.node.cluster.replication.core.QueueMode;
+import io.leveret.node.runtime.Interruption;
+import io.leveret.node.setaside.SetAside;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+
+/** One vhost of this cluster, as a replication link changes it. Any thread; the methods block. */
+record LocalVhost(LinkServices node, VhostName name) {
+    private static final long ANSWER_SECONDS_MAX = 30;
+    private static final int TRIES_MAX = 5;
+    private static final int PROPOSALS_MAX = 64;
+
+    /** The next revision of a {@link Replication}. */
+    @FunctionalInterface
+    interface Revision {
+        Replication of(Replication current, ClusterImage image) throws LinkException;
+    }
+
+    /** As this node has applied it. */
+    Replication replication() {
+        return node.store().image().replication(name);
+    }
+
+    ClusterImage upToDate() throws LinkException {
+        return await(node.store().clusterUpToDate());
+    }
+
+    /** Tries again if somebody else changes it meanwhile. */
+    Replication change(Revision revision) throws LinkException {
+        for (int tries = 1; ; tries++) {
+            ClusterImage image = upToDate();
+            Replication current = image.definitions().replication(name);
+            Replication next = revision.of(current, image);
+            if (next.equals(current)) {
+                return current;
+            }
+            next = next.withEpochBase(Math.max(next.epochBase(), EpochRanges.base(image, name)));
+            next = next.revision() == current.revision() ? next.revised() : next;
+            Outcome outcome = await(node.store().submit(new DefinitionChange.SetReplication(name, next)));
+            if (!outcome.isRefused()) {
+                return next;
+            } else if (outcome.requireRefusal().kind() != Outcome.RefusalKind.STALE || tries == TRIES_MAX) {
+                throw new LinkException(outcome.requireRefusal().reason());
+            }
+        }
+    }
+
+    /** Changes the definitions of the passive vhost. Changes of one kind are proposed together. @return the first refusal */
+    Optional<String> define(List<DefinitionChange> changes) throws LinkException {
+        List<Outcome> outcomes = new ArrayList<>();
+        Deque<CompletionStage<Outcome>> proposed = new ArrayDeque<>();
+        for (int at = 0; at < changes.size(); at++) {
+            proposed.add(node.store().submit(new DefinitionChange.Replicated(name, changes.get(at))));
+            boolean isLastOfKind = at + 1 == changes.size()
+                    || changes.get(at + 1).getClass() != changes.get(at).getClass();
+            while (proposed.size() > (isLastOfKind ? 0 : PROPOSALS_MAX)) {
+                outcomes.add(await(proposed.remove()));
+            }
+        }
+        // A deletion may have taken the next object with it.
+        return outcomes.stream()
+                .filter(each -> each.isRefused() && each.requireRefusal().kind() != Outcome.RefusalKind.NOT_FOUND)
+                .map(each -> each.requireRefusal().reason())
+                .findFirst();
+    }
+
+    List<CopyAnswer> ask(List<CopyCall.To> calls) throws LinkException {
+        return await(node.leaders().ask(node.store().cluster(), name, calls, false));
+    }
+
+    /** The first of these queues that has messages, or does not tell. */
+    Optional<String> firstWithMessages(Collection<String> queues) throws LinkException {
+        List<CopyCall.To> calls = queues.stream()
+                .map(each -> new CopyCall.To(each, new CopyCall.Survey(0, MessageId.ZERO)))
+                .toList();
+        List<CopyAnswer> answers = ask(calls);
+        return IntStream.range(0, calls.size())
+                .filter(at -> !(answers.get(at) instanceof CopyAnswer.Held held
+                        && held.live().isEmpty()))
+                .mapToObj(at -> calls.get(at).queue())
+                .findFirst();
+    }
+
+    /** Sets all messages of a queue aside, before it is deleted. */
+    void setAsideAll(String queue, String reason) throws LinkException {
+        CopyAnswer answer = ask(List.of(new CopyCall.To(queue, new CopyCall.Survey(0, MessageId.ZERO))))
+                .get(0);
+        if (!(answer instanceof CopyAnswer.Held held) || held.mode() != QueueMode.PASSIVE) {
+            throw notRead(queue, answer);
+        }
+        if (!held.live().isEmpty()) {
+            setAside(
+                    queue,
+                    held.isLast() ? held.live() : RunSet.range(held.live().first(), MessageId.LAST),
+                    false,
+                    reason);
+        }
+    }
+
+    /** Stores messages in the data directory of this node. They stay in their queue. */
+    void setAside(String queue, RunSet ids, boolean isLastingOnly, String reason) throws LinkException {
+        ClusterImage image = node.store().cluster();
+        QueuePlacement placement = image.placement(new QueueName(name, queue));
+        Pages pages = new Pages(queue, ids, isLastingOnly);
+        if (placement == null || !pages.hasNext()) {
+            return;
+        }
+        // The same for the same messages, so that a repeated attempt stores nothing twice.
+        String content = name + " " + queue + " " + placement.incarnation() + " "
+                + image.definitions().replication(name).epochBase() + " " + ids;
+        String id = "copy-"
+                + UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                        .replace("-", "")
+                        .substring(0, 12);
+        try {
+            node.setAside().add(id, image.definitions().queue(placement.queue()), reason, pages);
+        } catch (IOException e) {
+            throw new LinkException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private final class Pages implements SetAside.Source {
+        private final String queue;
+        private final RunSet left;
+        private final boolean isLastingOnly;
+        private List<MessageCopy> page = List.of();
+
+        Pages(String queue, RunSet ids, boolean isLastingOnly) {
+            this.queue = queue;
+            this.left = ids.copy();
+            this.isLastingOnly = isLastingOnly;
+        }
+
+        boolean hasNext() throws LinkException {
+            while (page.isEmpty() && !left.isEmpty()) {
+                CopyAnswer answer = ask(List.of(new CopyCall.To(queue, new CopyCall.Read(left.copy(), isLastingOnly))))
+                        .get(0);
+                if (!(answer instanceof CopyAnswer.Page read)) {
+                    throw notRead(queue, answer);
+                }
+                page = read.copies();
+                left.removeRange(MessageId.ZERO, read.to());
+            }
+            return !page.isEmpty();
+        }
+
+        @Override
+        public List<SetAside.Kept> next() throws LinkException {
+            List<MessageCopy> next = hasNext() ? page : List.of();
+            page = List.of();
+            return next.stream()
+                    .map(each -> new SetAside.Kept(each.message(), each.expiresAtMillis()))
+                    .toList();
+        }
+    }
+
+    private static LinkException notRead(String queue, CopyAnswer answer) {
+        return new LinkException("the messages of queue '" + queue + "' cannot be set aside yet: "
+                + (answer instanceof CopyAnswer.Refused refused ? refused.reason() : "its leader is changing"));
+    }
+
+    private static <T> T await(CompletionStage<T> stage) throws LinkException {
+        try {
+            return stage.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new LinkException(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+        } catch (TimeoutException e) {
+            throw new LinkException("this cluster has not answered in " + ANSWER_SECONDS_MAX + " seconds");
+        } catch (InterruptedException e) {
+            Interruption.keep();
+            throw new LinkException("this node is stopping");
+        }
+    }
+}

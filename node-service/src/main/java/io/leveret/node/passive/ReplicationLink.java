@@ -1,0 +1,186 @@
+package io.leveret.node.passive;
+
+import io.leveret.model.view.StandbyView;
+import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.cluster.replication.core.CopyProgress;
+import io.leveret.node.cluster.replication.core.VhostCopy;
+import io.leveret.node.runtime.BlockingThread;
+import io.leveret.node.runtime.Containment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the rounds of one passive vhost on a thread of its own, and reconnects after a failure. Any thread may call it. */
+final class ReplicationLink {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationLink.class);
+
+    /** The lag is about two rounds, and a round visits every queue. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long PAUSE_NANOS_PER_QUEUE = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    /** Release 0.3.0 logs a warning for each attempt. */
+    private static final long CONVERSION_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final LocalVhost local;
+    private final Switchover switchover;
+    private final BlockingThread thread = new BlockingThread("replication-link", this::broken);
+    private volatile LinkStatus status = LinkStatus.NONE;
+    private volatile boolean isStopped;
+    private @Nullable OtherCluster other;
+    private @Nullable LinkRun run;
+    private long movedBefore;
+    private int failures;
+    private long yieldedRevision;
+    private long yieldedAtNanos;
+
+    ReplicationLink(LocalVhost local) {
+        this.local = local;
+        this.switchover = new Switchover(local);
+    }
+
+    void start() {
+        thread.execute(this::step);
+    }
+
+    /** Does not wait for the round that is under way. */
+    void stop() {
+        isStopped = true;
+        thread.execute(this::disconnect);
+        thread.close();
+    }
+
+    void switchOver(List<String> back) {
+        switchover.ask(back);
+    }
+
+    StandbyView view() {
+        return status.view(
+                local.name(),
+                local.replication(),
+                local.node().store().localNode().value(),
+                switchover,
+                local.node().clock().currentTimeMillis());
+    }
+
+    private void step() {
+        if (isStopped) {
+            return;
+        }
+        Replication current = local.replication();
+        try {
+            again(
+                    switch (current.role()) {
+                        case PASSIVE -> round(current);
+                        case YIELDING -> watchYield(current);
+                        case ACTIVE -> convert();
+                    });
+        } catch (IOException e) {
+            failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void again(long nanos) {
+        local.node().timers().schedule(this::start, nanos);
+    }
+
+    private long round(Replication current) throws IOException {
+        if (run != null && !run.continues(current)) {
+            disconnect();
+        }
+        LinkRun open = run == null ? connect(current) : run;
+        open.round();
+        VhostCopy copy = open.copy();
+        List<CopyProgress> queues = copy.progress();
+        if (failures > 0) {
+            LOG.info("vhost '{}': the replication link is up", local.name());
+        }
+        failures = 0;
+        status = new LinkStatus(
+                copy.untilMillis(),
+                local.node().clock().currentTimeMillis(),
+                queues,
+                movedBefore + copy.copied(),
+                open.fault());
+        switchover.afterRound(open);
+        boolean isHurried =
+                (copy.isBehind() && !open.isAlarmed()) || (switchover.waitingFor() != null && open.fault() == null);
+        return isHurried ? HURRIED_NANOS : PAUSE_NANOS + PAUSE_NANOS_PER_QUEUE * queues.size();
+    }
+
+    private LinkRun connect(Replication current) throws LinkException {
+        // Not always the first, which may accept connections and fail afterwards.
+        other = OtherCluster.connect(
+                current.source(), local.name(), failures, local.node().clock());
+        run = new LinkRun(local, current, other, status);
+        return run;
+    }
+
+    /** A passive cluster that fails during a switchover must not leave the publishers blocked. */
+    private long watchYield(Replication yielding) throws LinkException {
+        long now = local.node().clock().nanoTime();
+        if (yielding.revision() != yieldedRevision) {
+            yieldedRevision = yielding.revision();
+            yieldedAtNanos = now;
+        } else if (now - yieldedAtNanos > Switchover.YIELD_NANOS_MAX) {
+            local.change(
+                    (current, image) -> current.equals(yielding) ? current.with(Replication.Role.ACTIVE) : current);
+            LOG.warn(
+                    "vhost '{}': the other cluster has not finished the switchover, so this one stays active",
+                    local.name());
+        }
+        return PAUSE_NANOS;
+    }
+
+    private long convert() {
+        Optional<FormerLink> former = FormerLink.in(local.node().store().image(), local.name());
+        try {
+            if (former.isPresent()) {
+                new RoleChanges(local).convert(former.get());
+            }
+            return PAUSE_NANOS;
+        } catch (LinkException e) {
+            LOG.debug("vhost '{}' keeps its shovel: {}", local.name(), e.getMessage());
+            return CONVERSION_NANOS;
+        }
+    }
+
+    private void failed(String reason) {
+        if (!reason.equals(status.fault()) && !isStopped) {
+            LOG.warn("vhost '{}': the replication link is down: {}", local.name(), reason);
+        }
+        status = status.failed(reason);
+        switchover.afterFailure(reason);
+        disconnect();
+        again(Math.min(RETRY_NANOS_MAX, PAUSE_NANOS * ++failures));
+    }
+
+    private void broken(Throwable cause) {
+        LOG.error("vhost '{}': the replication link failed unexpectedly", local.name(), cause);
+        failed(Containment.reason(cause));
+    }
+
+    private void disconnect() {
+        LinkRun ended = run;
+        OtherCluster connection = other;
+        run = null;
+        other = null;
+        movedBefore = status.moved();
+        if (connection != null) {
+            connection.close();
+        }
+        try {
+            if (ended != null && ended.continues(local.replication())) {
+                ended.storeProgress();
+            }
+        } catch (LinkException e) {
+            LOG.debug("vhost '{}': the progress of the link was not stored: {}", local.name(), e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.leveret.node.cluster.replication.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.broker.queue.LiveMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The order of changes across queues. The simulation has only one. */
+class VhostCopyTest {
+    private static final MessageId ID = new MessageId(1, 1);
+
+    /** What the active side answers next, by queue; otherwise it has no news. */
+    private final Map<String, CopyAnswer> news = new HashMap<>();
+
+    private final Set<String> queues = new HashSet<>(Set.of("source", "target"));
+    private final List<String> changes = new ArrayList<>();
+    private final VhostCopy copy = new VhostCopy(new Script(), 0, List.of(), () -> 1);
+    private long now = 1_000;
+
+    private final class Script implements VhostCopy.Sites {
+        @Override
+        public VhostCopy.Polled askActive(List<CopyCall.To> calls) {
+            return new VhostCopy.Polled(
+                    Set.copyOf(queues), calls.stream().map(this::answer).toList());
+        }
+
+        private CopyAnswer answer(CopyCall.To to) {
+            CopyAnswer usual = to.call() instanceof CopyCall.Compare
+                    ? new CopyAnswer.Compared(MessageId.ZERO, new RunSet(), new RunSet(), new RunSet(), false)
+                    : batch(List.of(), new RunSet());
+            return Objects.requireNonNullElse(news.remove(to.queue()), usual);
+        }
+
+        @Override
+        public List<CopyAnswer> askPassive(List<CopyCall.To> calls) {
+            List<CopyAnswer> answers = new ArrayList<>();
+            for (CopyCall.To each : calls) {
+                if (each.call() instanceof CopyCall.Put put) {
+                    put.parts().forEach(part -> changes.add("added to " + each.queue()));
+                    put.removed().forEachRun((a, b, c, d) -> changes.add("removed from " + each.queue()));
+                    answers.add(new CopyAnswer.Stored());
+                } else {
+                    answers.add(
+                            new CopyAnswer.Held(MessageId.ZERO, MessageId.ZERO, new RunSet(), true, QueueMode.PASSIVE));
+                }
+            }
+            return answers;
+        }
+
+        @Override
+        public void setAside(String queue, RunSet ids, boolean isLastingOnly) {
+            changes.add("set aside");
+        }
+    }
+
+    private static CopyAnswer batch(List<CopyPart> parts, RunSet removed) {
+        return new CopyAnswer.Batch(
+                parts, new RunSet(), removed, ID, ID, new CopyAnswer.Counts(0, 0, QueueMode.SERVING));
+    }
+
+    private static CopyAnswer oneMessage() {
+        Message message = new Message("", "", new byte[2], new byte[1], true);
+        return batch(
+                List.of(CopyPart.of(new MessageCopy(ID, message, null, false, 0, LiveMessage.NEVER), 0)), new RunSet());
+    }
+
+    private void rounds(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            now += 100;
+            copy.round(now, false);
+        }
+    }
+
+    @BeforeEach
+    void leaveTheSource() throws IOException {
+        rounds(3);
+        assertThat(copy.untilMillis()).isEqualTo(now);
+        news.put("source", batch(List.of(), RunSet.of(ID)));
+        rounds(1);
+    }
+
+    @Test
+    void aDeadLetterReachesItsTargetBeforeItLeavesItsSource() throws IOException {
+        assertThat(copy.untilMillis())
+                .as("the removal waits, and the lag says so")
+                .isEqualTo(now - 100);
+        news.put("target", oneMessage());
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("added to target", "removed from source");
+        assertThat(copy.untilMillis()).isEqualTo(now);
+    }
+
+    @Test
+    void aRemovalWaitsForAQueueThatWasJustDeclared() throws IOException {
+        queues.add("new");
+        rounds(2);
+        news.put("new", oneMessage());
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("added to new", "removed from source");
+    }
+
+    @Test
+    void aCopyThatLacksOldMessagesIsNotComplete() throws IOException {
+        CopyAnswer.Counts counts = new CopyAnswer.Counts(5, 5, QueueMode.SERVING);
+        news.put("target", new CopyAnswer.Batch(List.of(), new RunSet(), new RunSet(), MessageId.ZERO, ID, counts));
+        rounds(1);
+        assertThat(copy.untilMillis()).isZero();
+
+        rounds(1);
+
+        assertThat(copy.untilMillis()).isEqualTo(now);
+    }
+
+    @Test
+    void aMessageThatWasNeverSentHoldsTheLagBackLikeARemoval() throws IOException {
+        rounds(1);
+        CopyAnswer.Counts counts = new CopyAnswer.Counts(0, 0, QueueMode.SERVING);
+        news.put("source", new CopyAnswer.Batch(List.of(), RunSet.of(ID), new RunSet(), ID, ID, counts));
+
+        rounds(1);
+
+        assertThat(copy.untilMillis()).isEqualTo(now - 100);
+    }
+
+    @Test
+    void anUnknownMessageIsSetAsideUnlessItsQueueWasDeclaredAgain() throws IOException {
+        for (boolean isOfFormerQueue : List.of(true, false)) {
+            news.put("target", new CopyAnswer.Ended());
+            rounds(1);
+            news.put(
+                    "target",
+                    new CopyAnswer.Compared(
+                            MessageId.ZERO, new RunSet(), RunSet.of(ID), new RunSet(), isOfFormerQueue));
+            rounds(1);
+        }
+
+        assertThat(changes).containsExactly("removed from target", "set aside", "removed from target");
+    }
+
+    @Test
+    void aQueueThatKeepsFailingHoldsTheOthersUpOnlyForAWhile() throws IOException {
+        for (int round = 0; round < 400; round++) {
+            assertThat(changes.isEmpty()).as("round %d", round).isEqualTo(round <= 300);
+            news.put("target", new CopyAnswer.Refused("it has no leader"));
+            rounds(1);
+        }
+
+        assertThat(copy.untilMillis()).as("the lag still counts it").isLessThan(now - 39_000);
+    }
+}

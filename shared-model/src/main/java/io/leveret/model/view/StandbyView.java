@@ -1,0 +1,64 @@
+package io.leveret.model.view;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A vhost that belongs to a pair of an active and a passive cluster.
+ *
+ * @param role {@link #ACTIVE}, {@link #PASSIVE}, or {@code yielding} while a switchover blocks the publishers of an active one
+ * @param source the other cluster, without user and password
+ * @param link null unless the vhost is passive
+ * @param queues only in the answer for one passive vhost
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record StandbyView(
+        String vhost,
+        String role,
+        List<String> source,
+        @Nullable Link link,
+        @Nullable List<Copy> queues) {
+    public static final String ACTIVE = "active";
+    public static final String PASSIVE = "passive";
+
+    /**
+     * The replication link.
+     *
+     * @param node runs it; null if no node reports it
+     * @param state {@code starting} until the copy is complete, {@code running}, or {@code terminated} while it fails
+     * @param lagMillis what was confirmed earlier is here, and what was acked earlier is gone; null while the copy is not complete
+     * @param waiting messages that are not copied yet; null when unknown
+     * @param moved messages that the node has copied
+     * @param switchover what a switchover that is under way waits for
+     * @param switchoverError why the last one has failed
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Link(
+            @Nullable String node,
+            String state,
+            @JsonProperty("lag_ms") @Nullable Long lagMillis,
+            @JsonProperty("messages_waiting") @Nullable Long waiting,
+            @JsonProperty("messages_moved") long moved,
+            @Nullable String reason,
+            @Nullable String switchover,
+            @JsonProperty("switchover_error") @Nullable String switchoverError) {
+        public static final String STARTING = "starting";
+        public static final String RUNNING = "running";
+        public static final String TERMINATED = "terminated";
+    }
+
+    /** The copy of one queue. @param messages in the active queue; null when unknown */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Copy(
+            String name,
+            @JsonProperty("lag_ms") @Nullable Long lagMillis,
+            @Nullable Long messages,
+            @JsonProperty("messages_waiting") @Nullable Long waiting,
+            @Nullable String reason) {}
+
+    public StandbyView withoutQueues() {
+        return new StandbyView(vhost, role, source, link, null);
+    }
+}
