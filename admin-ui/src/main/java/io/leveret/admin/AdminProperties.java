@@ -1,13 +1,16 @@
 package io.leveret.admin;
 
 import io.leveret.model.MemberAddress;
+import io.leveret.model.settings.InvalidSettingsException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The properties of Spring that follow from the variables of Leveret. */
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
+    private static final String VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String BUNDLE = "spring.ssl.bundle.pem.admin.";
 
     private AdminProperties() {}
@@ -47,7 +50,32 @@ final class AdminProperties {
             if (!password.isEmpty()) {
                 properties.put(BUNDLE + "keystore.private-key-password", password);
             }
+            verifyClients(environment, properties);
         }
         return properties;
+    }
+
+    /** As in RabbitMQ, certificates are demanded only together with their verification. */
+    private static void verifyClients(Map<String, String> environment, Map<String, Object> properties) {
+        if (!flag(environment, VERIFY)) {
+            return;
+        }
+        String authorities = environment.getOrDefault("LEVERET_ADMIN_TLS_CA", "");
+        if (authorities.isBlank()) {
+            throw new InvalidSettingsException(
+                    List.of(VERIFY + "=true needs LEVERET_ADMIN_TLS_CA (management.ssl.cacertfile)"));
+        }
+        properties.put(BUNDLE + "truststore.certificate", authorities);
+        properties.put(
+                "server.ssl.client-auth",
+                flag(environment, "LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT") ? "need" : "want");
+    }
+
+    private static boolean flag(Map<String, String> environment, String name) {
+        String value = environment.getOrDefault(name, "").strip();
+        if (!value.matches("|true|false")) {
+            throw new InvalidSettingsException(List.of(name + ": '" + value + "' is neither true nor false"));
+        }
+        return value.equals("true");
     }
 }

@@ -1,7 +1,9 @@
 package io.leveret.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +16,23 @@ class AdminPropertiesTest {
                 .containsEntry("LEVERET_NODES", "h1:15681,[fd00::2]:4");
         assertThat(AdminProperties.of(Map.of("LEVERET_INITIAL_MEMBERS", members, "LEVERET_NODES", "h3:1")))
                 .containsEntry("LEVERET_NODES", "h3:1");
+    }
+
+    @Test
+    void clientCertificatesAreDemandedOrTheAdminDoesNotStart() {
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "LEVERET_ADMIN_TLS_CERTIFICATE",
+                "/c",
+                "LEVERET_ADMIN_TLS_VERIFY_PEER",
+                "true",
+                "LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT",
+                "true"));
+        assertThatThrownBy(() -> AdminProperties.of(variables)).hasMessageContaining("needs LEVERET_ADMIN_TLS_CA");
+
+        variables.put("LEVERET_ADMIN_TLS_CA", "/ca");
+        assertThat(AdminProperties.of(variables))
+                .containsEntry("server.ssl.client-auth", "need")
+                .containsEntry("spring.ssl.bundle.pem.admin.truststore.certificate", "/ca");
     }
 
     @Test

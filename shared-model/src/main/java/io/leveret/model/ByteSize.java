@@ -20,7 +20,13 @@ public final class ByteSize {
             Map.entry("mb", 1_000_000L),
             Map.entry("g", 1L << 30),
             Map.entry("gib", 1L << 30),
-            Map.entry("gb", 1_000_000_000L));
+            Map.entry("gb", 1_000_000_000L),
+            Map.entry("ki", 1L << 10),
+            Map.entry("mi", 1L << 20),
+            Map.entry("gi", 1L << 30),
+            Map.entry("ti", 1L << 40),
+            Map.entry("tib", 1L << 40),
+            Map.entry("tb", 1_000_000_000_000L));
 
     private ByteSize() {}
 

@@ -142,7 +142,7 @@ final class ClassicFormat {
     private void put(String place, String key, String value) {
         String full = COMPLETED.getOrDefault(key, key);
         boolean isCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
-        boolean isWithoutLimit = key.equals("consumer_timeout") && value.equals("undefined");
+        boolean isWithoutLimit = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
         into.put(new Setting(place, isCategory ? full + ".level" : full, isWithoutLimit ? "0" : value));
     }
 }

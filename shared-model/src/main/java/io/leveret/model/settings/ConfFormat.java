@@ -1,30 +1,44 @@
 package io.leveret.model.settings;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads {@code rabbitmq.conf}: a key, an equals sign and a value on each line. */
 final class ConfFormat {
     private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.\\\\-]+)\\s*=\\s*(.*)");
+    private static final Pattern INCLUDE = Pattern.compile("include\\s+([^=\\s]\\S*)(\\s+#.*)?");
     private static final Pattern QUOTED = Pattern.compile("'([^']*)'\\s*(#.*)?");
 
     private ConfFormat() {}
 
     /**
      * @param file its name, for the places
+     * @param include reads the file that a setting names, before the next line
      * @param faults receives what is wrong with the file
      * @param warnings receives what is allowed, but is probably not what the author wants
      */
-    static void read(String file, String text, SettingMap into, List<String> faults, List<String> warnings) {
+    static void read(
+            String file,
+            String text,
+            List<Setting> into,
+            Consumer<Setting> include,
+            List<String> faults,
+            List<String> warnings) {
         int number = 0;
         for (String line : text.split("\n", -1)) {
             number++;
-            String stripped = line.replace("\uFEFF", "").strip();
+            String stripped = line.strip();
             if (stripped.isEmpty() || stripped.startsWith("#")) {
                 continue;
             }
             String place = file + ":" + number;
+            Matcher other = INCLUDE.matcher(stripped);
+            if (other.matches()) {
+                include.accept(new Setting(place, "include", other.group(1)));
+                continue;
+            }
             Matcher parts = LINE.matcher(stripped);
             if (!parts.matches()) {
                 String reason = stripped.contains("=") ? "this is not 'key = value'" : "no value";
@@ -36,7 +50,7 @@ final class ConfFormat {
             if (value.isEmpty()) {
                 faults.add(place + " " + key + ": no value");
             } else {
-                into.put(new Setting(place, key, value));
+                into.add(new Setting(place, key, value));
             }
         }
     }

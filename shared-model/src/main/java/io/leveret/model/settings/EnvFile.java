@@ -1,6 +1,5 @@
 package io.leveret.model.settings;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,8 +17,8 @@ import java.util.regex.Pattern;
 final class EnvFile {
     private static final String PREFIX = "RABBITMQ_";
     private static final Pattern ASSIGNMENT = Pattern.compile("(?:export\\s+)?([A-Za-z_]\\w*)=(.*)");
-    private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{\\w+}|\\w+)");
-    private static final Pattern HOSTNAME = Pattern.compile("(?:\\$\\(|`)hostname( -s)?[)`]");
+    private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{\\w+(?::-[^\\s'\"\\\\$`{}~]*)?}|\\w+)");
+    private static final Pattern HOSTNAME = Pattern.compile("(?:\\$\\(|`)hostname( -[sf])?[)`]");
     private static final String EXPANSION = VARIABLE + "|" + HOSTNAME;
 
     /** The pieces of a value: quoted text, an escaped character, an expansion, or text that means nothing to a shell. */
@@ -50,13 +49,9 @@ final class EnvFile {
             return environment;
         }
         EnvFile reader = new EnvFile(environment, host, remarks);
-        try {
-            List<String> lines = Files.readAllLines(file);
-            for (int i = 0; i < lines.size(); i++) {
-                reader.read(file.getFileName() + ":" + (i + 1), lines.get(i).strip());
-            }
-        } catch (IOException e) {
-            remarks.faults().add(file + ": the file cannot be read");
+        List<String> lines = SettingsText.read(file, remarks).lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            reader.read(file.getFileName() + ":" + (i + 1), lines.get(i).strip());
         }
         Map<String, String> all = new HashMap<>(environment);
         reader.assigned.forEach((name, value) -> all.merge(name, value, (own, other) -> own.isBlank() ? other : own));
@@ -115,7 +110,9 @@ final class EnvFile {
             return piece.contains("-s") ? host.replaceFirst("\\..*", "") : host;
         }
         if (VARIABLE.matcher(piece).matches()) {
-            return shell.getOrDefault(piece.replaceAll("\\W", ""), "");
+            String[] parts = piece.replaceAll("[${}]", "").split(":-", 2);
+            String value = shell.getOrDefault(parts[0], "");
+            return value.isEmpty() && parts.length > 1 ? parts[1] : value;
         }
         return piece.startsWith("\\") ? piece.substring(piece.length() - 1) : piece;
     }

@@ -15,6 +15,8 @@ final class ErlangArguments {
             String[] words = group.split("\\s+", -1);
             if (words[0].equals("-setcookie") && words.length == 2) {
                 variables.putIfAbsent("LEVERET_SECRET", Cookie.secret(words[1]));
+            } else if (words[0].equals("-proto_dist") && group.contains("_tls")) {
+                remarks.wantsClusterTls(new Setting(given.place(), words[0], ""));
             } else if (words[0].startsWith("-rabbit") || words[0].equals("-kernel")) {
                 for (int i = 1; i < words.length; i += 2) {
                     Setting setting = new Setting(given.place(), words[i], i + 1 < words.length ? words[i + 1] : "");

@@ -104,6 +104,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                 variables.put(name, value);
             }
         });
+        remarks.checkClusterTls(variables);
         StateFolder.complete(variables, remarks);
         return new RabbitMqSettings(Map.copyOf(variables), remarks.lines());
     }

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Settings in the order in which they were read. Of two settings with one key, the later one wins. */
 final class SettingMap {
@@ -17,6 +18,14 @@ final class SettingMap {
     /** Forgets a key and all keys below it, because a list replaces a list as a whole. */
     void clear(String key) {
         byKey.keySet().removeIf(each -> each.equals(key) || each.startsWith(key + "."));
+    }
+
+    void clear(String key, Predicate<Setting> which) {
+        byKey.values().removeIf(each -> each.key().equals(key) && which.test(each));
+    }
+
+    boolean has(String key) {
+        return byKey.containsKey(key);
     }
 
     Collection<Setting> all() {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Collects what somebody should know about their settings, and what keeps the process from starting. */
 final class SettingsReport {
@@ -12,6 +13,7 @@ final class SettingsReport {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, List<Setting>> withoutEffect = new LinkedHashMap<>();
     private final Map<String, List<Setting>> missing = new LinkedHashMap<>();
+    private @Nullable Setting clusterTls;
 
     /** What is wrong. */
     List<String> faults() {
@@ -28,6 +30,20 @@ final class SettingsReport {
 
     void warn(Setting setting, String reason) {
         warnings.add(setting.place() + " " + setting.key() + ": " + reason);
+    }
+
+    /** The setting asks for TLS between the nodes. */
+    void wantsClusterTls(Setting setting) {
+        clusterTls = setting;
+    }
+
+    /** Traffic that was encrypted must not become plain text unnoticed. */
+    void checkClusterTls(Map<String, String> variables) {
+        if (clusterTls != null && !variables.containsKey("LEVERET_TLS_CLUSTER")) {
+            fault(
+                    clusterTls,
+                    "the nodes would talk without TLS. Set LEVERET_TLS_CLUSTER=true with LEVERET_TLS_CA, or remove this argument");
+        }
     }
 
     void withoutEffect(Setting setting, String reason) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Translation {
     private static final String VERIFY = "LEVERET_TLS_VERIFY_PEER";
     private static final String ADMIN_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
+    private static final String ADMIN_VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String NONE = "none";
 
     private final Catalogue catalogue = Catalogue.ofKeys();
@@ -34,7 +35,14 @@ final class Translation {
     }
 
     void translate(SettingMap settings) {
-        settings.all().forEach(this::translate);
+        for (Setting each : settings.all()) {
+            String absolute = each.key().replace(".relative", ".absolute");
+            if (!absolute.equals(each.key()) && settings.has(absolute)) {
+                remarks.warn(each, "no effect, because " + absolute + " takes precedence");
+            } else {
+                translate(each);
+            }
+        }
         lists.forEach((variable, values) -> variables.put(variable, String.join(",", values)));
         if (isNone.contains("listeners.tcp")) {
             variables.put("LEVERET_AMQP_PORT", NONE);
@@ -92,6 +100,8 @@ final class Translation {
                 case "ssl_options.verify" -> variables.put(VERIFY, String.valueOf(value.equals("verify_peer")));
                 case "queue_leader_locator" ->
                     variables.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
+                case "management.ssl.verify", "management.listener.ssl_opts.verify" ->
+                    variables.put(ADMIN_VERIFY, String.valueOf(value.equals("verify_peer")));
                 case "management.ssl.port" -> adminTlsPort = setting;
                 case "management.listener.ssl" -> isAdminPlain = value.equals("false");
                 case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);

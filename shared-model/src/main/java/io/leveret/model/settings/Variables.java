@@ -4,6 +4,7 @@ import io.leveret.model.settings.ErlangTermReader.NotATermException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,9 +46,11 @@ final class Variables {
         this.remarks = remarks;
     }
 
+    /** {@code RABBITMQ_DEFAULT_*} win over the shorter names, which applications use for their own login, too. */
     void read() {
         environment.keySet().stream()
-                .sorted()
+                .sorted(Comparator.comparing((String name) -> name.startsWith(PREFIX + "DEFAULT_"))
+                        .thenComparing(Comparator.naturalOrder()))
                 .filter(each -> each.startsWith(PREFIX))
                 .forEach(name -> {
                     Rule rule = catalogue.all().get(name);
@@ -84,7 +87,13 @@ final class Variables {
     private void apply(Rule rule, String name, String value) {
         Setting setting = new Setting(name, name, value);
         switch (rule.effect()) {
-            case KEY -> put(name, rule.detail(), value);
+            case KEY -> {
+                // A relative limit also overrides an absolute one in a file.
+                settings.clear(
+                        rule.detail().replace(".relative", ".absolute"),
+                        each -> !each.place().startsWith(PREFIX));
+                put(name, rule.detail(), value);
+            }
             case SET -> variables.put(rule.detail(), value);
             case NONE -> remarks.withoutEffect(setting, rule.detail());
             case MISSING -> remarks.missing(setting, rule.detail());
@@ -100,8 +109,10 @@ final class Variables {
         switch (name) {
             case "RABBITMQ_ERLANG_COOKIE", "RABBITMQ_ERL_COOKIE" ->
                 variables.put("LEVERET_SECRET", Cookie.secret(value));
-            case "RABBITMQ_VM_MEMORY_HIGH_WATERMARK" ->
+            case "RABBITMQ_VM_MEMORY_HIGH_WATERMARK" -> {
+                settings.clear("vm_memory_high_watermark");
                 put(name, "vm_memory_high_watermark." + (value.contains(".") ? "relative" : "absolute"), value);
+            }
             case "RABBITMQ_MANAGEMENT_ALLOW_WEB_ACCESS" -> {
                 if (isYes(value)) {
                     put(name, "loopback_users", "none");

@@ -78,7 +78,9 @@ public class TextParsersFuzzTest {
 
     private static void conf(byte[] text) {
         SettingMap settings = new SettingMap();
-        ConfFormat.read("f", new String(text, UTF_8), settings, new ArrayList<>(), new ArrayList<>());
+        List<Setting> written = new ArrayList<>();
+        ConfFormat.read("f", new String(text, UTF_8), written, line -> {}, new ArrayList<>(), new ArrayList<>());
+        Substitution.apply(written, Map.of(), settings, new SettingsReport());
         translate(settings);
     }
 

@@ -1,0 +1,46 @@
+package io.leveret.model.settings;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Reads a configuration file as editors save it: UTF-8, or UTF-16 with a byte order mark, and with any line ends. */
+final class SettingsText {
+    private static final int BYTES_MAX = 16 << 20;
+
+    private SettingsText() {}
+
+    /** @return the text with {@code \n} as its line end; empty after a fault */
+    static String read(Path file, SettingsReport remarks) {
+        byte[] bytes;
+        try (InputStream stream = Files.newInputStream(file)) {
+            bytes = stream.readNBytes(BYTES_MAX + 1);
+        } catch (IOException e) {
+            remarks.faults().add(file + ": the file cannot be read");
+            return "";
+        }
+        if (bytes.length > BYTES_MAX) {
+            remarks.faults().add(file + ": the file is larger than " + (BYTES_MAX >> 20) + " MiB");
+            return "";
+        }
+        boolean isUtf16 =
+                bytes.length > 1 && ((bytes[0] == -1 && bytes[1] == -2) || (bytes[0] == -2 && bytes[1] == -1));
+        String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replace("\uFEFF", "")
+                .replaceAll("\r\n?", "\n");
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            // Comments may have any encoding.
+            String line = lines.get(i).replaceFirst("(?s)(^|\\s)[#%].*", "");
+            if (line.contains("\uFFFD") || line.contains("\0")) {
+                remarks.faults()
+                        .add(file.getFileName() + ":" + (i + 1) + " this line is not UTF-8. Save the file as UTF-8");
+                return "";
+            }
+        }
+        return text;
+    }
+}
