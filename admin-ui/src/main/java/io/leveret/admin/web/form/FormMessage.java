@@ -22,7 +22,7 @@ public final class FormMessage {
             new Property("timestamp", "Timestamp", "Seconds since 1970"));
 
     private static final long PRIORITY_MAX = 255;
-    private static final long EXPIRATION_MAX = 4_294_967_295L;
+    private static final long EXPIRATION_MAX = 315_360_000_000L;
     /** The end of the year 9999. A time in milliseconds, the usual mistake, is beyond it. */
     private static final long TIMESTAMP_MAX = 253_402_300_799L;
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueArguments {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
-    /** The longest x-expires and x-message-ttl, in milliseconds: 2^32 − 1. */
-    private static final long MILLIS_MAX = 4_294_967_295L;
+    /** The longest x-expires and x-message-ttl, in milliseconds: ten years. */
+    private static final long MILLIS_MAX = 315_360_000_000L;
 
     private static final long PRIORITY_MAX = 255;
 

@@ -94,6 +94,8 @@ class QueueArgumentsTest {
     void validArgumentsAreAccepted() {
         Object[][] rows = {
             {"x-message-ttl", 0},
+            {"x-message-ttl", 315_360_000_000L},
+            {"x-expires", 315_360_000_000L},
             {"x-expires", (short) 1},
             {"x-max-length", 0L},
             {"x-max-priority", 255},
