@@ -10,7 +10,6 @@ import io.leveret.admin.web.api.ApiProblem;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
-import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.view.PermissionView;
 import io.leveret.model.view.TopicPermissionView;
@@ -50,10 +49,7 @@ class PermissionApi {
             @PathVariable String vhost,
             @PathVariable String user,
             @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody permission = JsonBody.of(body).require("configure", "write", "read");
-        PermissionDeclaration declaration = new PermissionDeclaration(
-                permission.text("configure", ""), permission.text("write", ""), permission.text("read", ""));
-        return ApiResponses.of(commands.apply(UserMutations.permit(vhost, user, declaration)));
+        return ApiResponses.of(commands.apply(UserMutations.permit(vhost, user, JsonBody.of(body))));
     }
 
     @DeleteMapping("/permissions/{vhost}/{user}")
@@ -86,5 +82,11 @@ class PermissionApi {
     @DeleteMapping("/topic-permissions/{vhost}/{user}")
     ResponseEntity<Object> deleteTopicPermissions(@PathVariable String vhost, @PathVariable String user) {
         return ApiResponses.of(commands.apply(UserMutations.revokeTopics(vhost, user)));
+    }
+
+    @DeleteMapping("/topic-permissions/{vhost}/{user}/{exchange}")
+    ResponseEntity<Object> deleteTopicPermission(
+            @PathVariable String vhost, @PathVariable String user, @PathVariable String exchange) {
+        return ApiResponses.of(commands.apply(UserMutations.revokeTopic(vhost, user, exchange)));
     }
 }

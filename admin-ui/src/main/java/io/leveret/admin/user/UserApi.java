@@ -20,6 +20,7 @@ import io.leveret.model.view.PermissionView;
 import io.leveret.model.view.TopicPermissionView;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.UserView;
+import io.leveret.model.view.VhostView;
 import io.leveret.model.view.WhoamiView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -101,8 +102,21 @@ class UserApi {
                 user.has("password") ? user.text("password", "") : null,
                 user.has("password_hash") ? hash : null,
                 user.has("hashing_algorithm") ? user.text("hashing_algorithm", "") : null,
-                user.words("tags"));
-        return ApiResponses.of(commands.apply(UserMutations.save(name, declaration)));
+                user.has("tags") || !user.bool("administrator", false) ? user.words("tags") : List.of("administrator"));
+        JsonBody permissions = user.nested("permissions");
+        List<Mutation> grants = permissions.fields().keySet().stream()
+                .map(vhost -> UserMutations.permit(existing(vhost), name, permissions.nested(vhost)))
+                .toList();
+        ResponseEntity<Object> saved = ApiResponses.of(commands.apply(UserMutations.save(name, declaration)));
+        grants.forEach(commands::apply);
+        return saved;
+    }
+
+    private String existing(String vhost) {
+        if (queries.find(ControlPath.of("vhosts", vhost), VhostView.class).isEmpty()) {
+            throw ApiProblem.badRequest(List.of("no_such_vhost", vhost));
+        }
+        return vhost;
     }
 
     @DeleteMapping("/users/{name}")

@@ -2,6 +2,7 @@ package io.leveret.admin.user;
 
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.web.api.JsonBody;
 import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.control.UserDeclaration;
@@ -30,6 +31,15 @@ final class UserMutations {
         return Mutation.put(PERMISSION, vhost, user, ControlPath.of("permissions", vhost, user), declaration);
     }
 
+    static Mutation permit(String vhost, String user, JsonBody patterns) {
+        patterns.require("configure", "write", "read");
+        return permit(
+                vhost,
+                user,
+                new PermissionDeclaration(
+                        patterns.text("configure", ""), patterns.text("write", ""), patterns.text("read", "")));
+    }
+
     static Mutation revoke(String vhost, String user) {
         return Mutation.delete(PERMISSION, vhost, user, ControlPath.of("permissions", vhost, user));
     }
@@ -37,6 +47,11 @@ final class UserMutations {
     static Mutation permitTopic(String vhost, String user, TopicPermissionDeclaration declaration) {
         return Mutation.put(
                 TOPIC_PERMISSION, vhost, user, ControlPath.of("topic-permissions", vhost, user), declaration);
+    }
+
+    static Mutation revokeTopic(String vhost, String user, String exchange) {
+        return Mutation.delete(
+                TOPIC_PERMISSION, vhost, user, ControlPath.of("topic-permissions", vhost, user, exchange));
     }
 
     static Mutation revokeTopics(String vhost, String user) {

@@ -160,6 +160,11 @@ public final class JsonBody {
         return object;
     }
 
+    /** An object as a body of its own. */
+    public JsonBody nested(String key) {
+        return new JsonBody(object(key));
+    }
+
     /** A list of words, or a text with commas between them. */
     public List<String> words(String key) {
         Object value = fields.get(key);

@@ -123,6 +123,33 @@ class ApiTest extends AdminTest {
     }
 
     @Test
+    void aUsersBodyMayHaveTheOldAdministratorFlagAndPermissions() throws Exception {
+        NODE.on("PUT /users/u", request -> FakeNode.empty(201));
+        NODE.on("PUT /permissions/v1/u", request -> FakeNode.empty(201));
+        String body = """
+{"administrator":"true","permissions":{"v1":{"configure":"c","write":"w","read":"r"}}}""";
+
+        assertThat(call("PUT", "/api/users/u", "guest:pw", body.replace("v1", "absent"))
+                        .body())
+                .contains("no_such_vhost");
+        assertThat(NODE.changes()).isEmpty();
+        assertThat(call("PUT", "/api/users/u", "guest:pw", body).statusCode()).isEqualTo(201);
+        assertThat(NODE.changes())
+                .extracting(FakeNode.Received::body)
+                .containsExactly(
+                        "{\"tags\":[\"administrator\"]}", "{\"configure\":\"c\",\"write\":\"w\",\"read\":\"r\"}");
+    }
+
+    @Test
+    void oneTopicPermissionIsDeleted() throws Exception {
+        NODE.on("DELETE /topic-permissions/v1/u/x", request -> FakeNode.empty(204));
+
+        assertThat(call("DELETE", "/api/topic-permissions/v1/u/x", "guest:pw", "")
+                        .statusCode())
+                .isEqualTo(204);
+    }
+
+    @Test
     void aRequestWithoutPasswordGetsAChallenge() throws Exception {
         HttpResponse<String> answer = call("GET", "/api/overview", null, "");
         assertThat(answer.statusCode()).isEqualTo(401);
