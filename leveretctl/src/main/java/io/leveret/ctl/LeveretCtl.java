@@ -20,6 +20,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -67,6 +68,11 @@ public final class LeveretCtl {
                     .forEach(out::println);
             return 0;
         }
+        if (Arrays.stream(arguments).anyMatch(each -> each.contains("\uFFFD")) && !isUtf8Locale()) {
+            err.println(
+                    "Error: an argument has letters that the locale cannot represent. Set LC_ALL to a UTF-8 locale from 'locale -a'.");
+            return CtlFailure.USAGE;
+        }
         String name = CommandLineParser.verb(arguments);
         Verb verb = Verbs.find(name);
         if (verb == null) {
@@ -99,6 +105,11 @@ public final class LeveretCtl {
             err.println(e.getMessage());
             return CtlFailure.UNAVAILABLE;
         }
+    }
+
+    /** With UTF-8, a replacement character may be meant: it names an object that a client has declared. */
+    private static boolean isUtf8Locale() {
+        return "UTF-8".equalsIgnoreCase(System.getProperty("native.encoding"));
     }
 
     /** Quiet commands do not warn, because scripts often parse standard error together with their output. */

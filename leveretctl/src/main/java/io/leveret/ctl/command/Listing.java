@@ -158,10 +158,7 @@ public final class Listing {
             int column = i;
             widths[i] = Math.max(
                     columns.get(i).length(),
-                    cells.stream()
-                            .mapToInt(row -> row.get(column).length())
-                            .max()
-                            .orElse(0));
+                    cells.stream().mapToInt(row -> width(row.get(column))).max().orElse(0));
         }
         call.out().println(rule(widths, "l", "w", "k"));
         StringBuilder header = new StringBuilder();
@@ -175,11 +172,26 @@ public final class Listing {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
                 line.append(bar()).append(' ').append(row.get(i));
-                line.append(" ".repeat(widths[i] - row.get(i).length() + 1));
+                line.append(" ".repeat(widths[i] - width(row.get(i)) + 1));
             }
             call.out().println(line + bar());
         }
         call.out().println(rule(widths, "m", "v", "j"));
+    }
+
+    /** The columns that a terminal uses: two for East Asian letters and emoji, and none for combining marks. */
+    private static int width(String text) {
+        return text.codePoints()
+                .map(each -> Character.getType(each) == Character.NON_SPACING_MARK ? 0 : isWide(each) ? 2 : 1)
+                .sum();
+    }
+
+    private static boolean isWide(int letter) {
+        return (letter >= 0x2E80 && letter <= 0xA4CF)
+                || (letter >= 0xAC00 && letter <= 0xD7A3)
+                || (letter >= 0xFF01 && letter <= 0xFF60)
+                || (letter >= 0x1F300 && letter <= 0x1FAFF)
+                || Character.isIdeographic(letter);
     }
 
     /** Formats a value. Lists have no brackets. */

@@ -10,6 +10,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import java.util.Comparator;
@@ -102,6 +103,21 @@ final class PolicyVerbs {
             throw CtlFailure.noVhost(call.vhost());
         }
         finish(call, answer);
+        warnOfAbsentNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
+    }
+
+    private static void warnOfAbsentNodes(Call call, JsonNode named) {
+        if (!named.isArray() || !call.isVerbose() || call.has("dry-run")) {
+            return;
+        }
+        List<String> members = call.client().get("/nodes").values().stream()
+                .map(each -> each.path("name").asString())
+                .toList();
+        named.values().stream()
+                .map(JsonNode::asString)
+                .filter(each -> !members.contains(each))
+                .forEach(each -> call.say(
+                        "Warning: this cluster has no node " + each + ". It has " + String.join(", ", members)));
     }
 
     private static void finish(Call call, Answer answer) {
@@ -117,7 +133,12 @@ final class PolicyVerbs {
         try {
             return ControlClient.JSON.valueToTree(LenientJson.read(json));
         } catch (NotJsonException fault) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "JSON decoding error. Reason: " + fault.getMessage());
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "JSON decoding error. Reason: " + fault.getMessage()
+                            + (json.matches("(?s).*[\\u2018-\\u201F].*")
+                                    ? ". The text has typographic quotes: replace them with \" and '"
+                                    : ""));
         }
     }
 

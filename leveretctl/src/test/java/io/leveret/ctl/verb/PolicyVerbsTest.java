@@ -37,6 +37,16 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
+    void aNodeThatDoesNotExistIsNamed() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("GET /nodes", "200 [{\"name\":\"a@h\"}]");
+
+        assertThat(run("set_policy", "p", ".*", "{\"ha-mode\":\"nodes\",\"ha-params\":[\"a@h\",\"b@h\"]}")
+                        .out())
+                .endsWith("...\nWarning: this cluster has no node b@h. It has a@h\n");
+    }
+
+    @Test
     void aDryRunOnlyAsksForAPreview() {
         String preview = "200 {\"matched\":3,\"applied\":2,\"mirrors_dropped\":1,\"limited\":0,"
                 + "\"queues\":[{\"name\":\"q\",\"before\":[\"a\",\"b\"],\"after\":[\"a\"]}]}";
