@@ -92,6 +92,7 @@ final class QueueVerbs {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "not_mirrored");
         }
         ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("sync")));
+        QueueWaits.untilInSync(call, path(call));
     }
 
     private static void cancelSync(Call call) {
@@ -142,8 +143,7 @@ final class QueueVerbs {
                 .filter(call::has)
                 .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
                 .collect(Collectors.joining("&"));
-        ControlClient.accepted(
-                call.client().ask("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
+        QueueWaits.rebalance(call, query);
     }
 
     private static void delete(Call call) {

@@ -148,6 +148,6 @@ final class UpgradeVerbs {
         call.client().get("/node");
         call.say("Executing post upgrade tasks...");
         call.say("Rebalancing queue masters...");
-        ControlClient.accepted(call.client().ask("POST", "/rebalance/queues", null));
+        QueueWaits.rebalance(call, "");
     }
 }

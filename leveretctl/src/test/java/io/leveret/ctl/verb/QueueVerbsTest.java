@@ -67,6 +67,64 @@ class QueueVerbsTest extends CtlTest {
         assertThat(run("list_queues", "-s")).isEqualTo(new Run(0, "q\t\n", ""));
     }
 
+    private void mirror(String fields) {
+        answers.put(
+                "GET /queues/%2F/m",
+                "200 {'slave_nodes':['b'],'replication':{'replicas':[{'node':'b',".replace('\'', '"')
+                        + fields.replace('\'', '"') + "}]}}");
+    }
+
+    @Test
+    void aSynchronisationIsAwaited() {
+        answers.put("POST /queues/%2F/m/actions", "204");
+        mirror("'in_sync':false,'running':false,'state':'down'");
+        assertThat(run("sync_queue", "m").err()).contains("not all mirrors are synchronised: b is down");
+
+        mirror("'in_sync':false,'running':true,'state':'syncing','sync':{'messages_done':1,'messages_total':9}");
+        Run late = run("sync_queue", "m", "--timeout", "1");
+        assertThat(late.status()).isEqualTo(75);
+        assertThat(late.err()).contains("b is syncing, 1 of 9 messages");
+
+        requests.clear();
+        afterRequest = () -> {
+            if (requests.size() == 4) {
+                mirror("'in_sync':true");
+            }
+        };
+        assertThat(run("sync_queue", "m").status()).isZero();
+        assertThat(requests).hasSize(5);
+    }
+
+    @Test
+    void aRebalanceIsAwaitedAndChecked() {
+        String progress = "GET /rebalance/progress";
+        answers.put("POST /rebalance/queues", "204");
+        answers.put(progress, "200 {\"planned\":3,\"moved\":2,\"ended\":true}");
+        assertThat(run("rebalance").err()).contains("Moved 2 of 3 queue leaders. Check");
+
+        answers.put(progress, "200 {\"planned\":3,\"moved\":0,\"ended\":false}");
+        requests.clear();
+        afterRequest = () -> {
+            if (requests.contains(progress)) {
+                answers.put(progress, "200 {\"planned\":3,\"moved\":3,\"ended\":true}");
+            }
+        };
+        assertThat(run("post_upgrade").out()).endsWith("Moved 3 of 3 queue leaders\n");
+    }
+
+    @Test
+    void wideLettersKeepATableAligned() {
+        answers.put("GET /queues/%2F", "200 [{\"name\":\"订单队列\"},{\"name\":\"ab\"}]");
+
+        assertThat(run("list_queues", "--formatter", "pretty_table", "name").out())
+                .contains(" 订单队列 \u001b", " ab       \u001b");
+    }
+
+    @Test
+    void typographicQuotesGetAHint() {
+        assertThat(run("set_policy", "p", ".*", "{“ha-mode”:“all”}").err()).contains("typographic quotes");
+    }
+
     @Test
     void queuesAreSynchronisedPurgedAndDeleted() {
         answers.put("GET /queues/%2F/m", "200 {\"name\":\"m\",\"slave_nodes\":[],\"messages_ready\":5}");

@@ -3,15 +3,18 @@ package io.leveret.node.coordination;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementForecast;
+import io.leveret.node.cluster.placement.Rebalancing;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +25,23 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterPlanner implements ControlScope.Planner {
     private final PlacementForecast forecast = new PlacementForecast();
     private volatile @Nullable PlacementController controller;
+    private volatile @Nullable Rebalancing rebalancing;
 
     public void controller(PlacementController started) {
         controller = started;
     }
 
     @Override
-    public void rebalance(ToLongFunction<QueueName> weights) {
+    public CompletionStage<?> rebalance(ToLongFunction<QueueName> weights) {
         PlacementController running = controller;
-        if (running != null) {
-            running.rebalance(weights);
-        }
+        return (running == null ? CompletableFuture.completedFuture(Rebalancing.NONE) : running.rebalance(weights))
+                .thenAccept(begun -> rebalancing = begun);
+    }
+
+    @Override
+    public @Nullable RebalanceProgress rebalanceProgress(Supplier<ClusterImage> current) {
+        Rebalancing last = rebalancing;
+        return last == null ? null : last.progress(current);
     }
 
     @Override

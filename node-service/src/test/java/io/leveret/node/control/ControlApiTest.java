@@ -467,6 +467,7 @@ class ControlApiTest {
         expect(200, "\"state\":\"enabled\"", node.get("/feature-flags"));
         expect(200, "[]", node.get("/rebalance/queues"));
         expect(204, node.ask("POST", "/rebalance/queues", ""));
+        expect(200, "\"planned\":0", node.get("/rebalance/progress"));
         expect(400, "the node is running", node.ask("DELETE", "/nodes/rabbit1@localhost", ""));
         expect(200, "ok", node.get("/health/checks/alarms"));
         expect(200, "ok", node.get("/health/checks/local-alarms"));

@@ -140,17 +140,17 @@ public final class PlacementController implements AutoCloseable {
      * Moves leaders so that the nodes lead queues of a similar weight in sum. Works on any node.
      *
      * @param weights how much each queue counts; one with 0 stays where it is
-     * @return the number of leaders that moved
+     * @return the moves, once they are planned
      */
-    public CompletionStage<Integer> rebalance(ToLongFunction<QueueName> weights) {
-        return store.clusterUpToDate().thenCompose(image -> {
+    public CompletionStage<Rebalancing> rebalance(ToLongFunction<QueueName> weights) {
+        return store.clusterUpToDate().thenApply(image -> {
             List<QueuePlacement> queues = image.placements().values().stream()
                     .filter(each -> weights.applyAsLong(each.queue()) > 0 && hasKnownPolicy(image, each))
                     .toList();
             List<Move.Step> steps =
                     Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), weights);
             LOG.info("rebalance: {} of {} queues get another leader", steps.size(), queues.size());
-            return moves.move(steps).thenApply(done -> steps.size());
+            return new Rebalancing(steps, moves.move(steps).toCompletableFuture());
         });
     }
 

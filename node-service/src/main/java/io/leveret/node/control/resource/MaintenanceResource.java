@@ -2,6 +2,7 @@ package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.MessageStats.Counter;
@@ -52,6 +53,7 @@ public final class MaintenanceResource {
                 .add("PUT", "nodes/{node}/maintenance", atNode(() -> setDraining(true)))
                 .add("DELETE", "nodes/{node}/maintenance", atNode(() -> setDraining(false)))
                 .add("GET", "rebalance/queues", request -> rebalancePlan())
+                .add("GET", "rebalance/progress", request -> rebalanceProgress())
                 .add("POST", "rebalance/queues", this::rebalance);
     }
 
@@ -115,6 +117,17 @@ public final class MaintenanceResource {
                 staying));
     }
 
+    private Answer rebalanceProgress() {
+        RebalanceProgress last = resources
+                .scope()
+                .planner()
+                .rebalanceProgress(() -> resources.cluster().image());
+        if (last == null) {
+            throw ControlRefusal.notFound();
+        }
+        return Answer.of(last);
+    }
+
     private Answer rebalancePlan() {
         return Answer.of(
                 resources.scope().planner().rebalancePlan(resources.cluster().image()));
@@ -133,7 +146,7 @@ public final class MaintenanceResource {
                 throw ControlRefusal.badRequest("leaders are spread by 'number' or by 'load', not by '" + by + "'");
         }
         weights.keySet().removeIf(each -> !vhosts.isIn(each.vhost().value()) || !queues.isIn(each.value()));
-        scope.planner().rebalance(queue -> weights.getOrDefault(queue, 0L));
+        Await.result(scope.planner().rebalance(queue -> weights.getOrDefault(queue, 0L)));
         return Answer.done();
     }
 

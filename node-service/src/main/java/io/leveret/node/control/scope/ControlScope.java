@@ -3,6 +3,7 @@ package io.leveret.node.control.scope;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.view.ListenerView;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of the running broker that the control API uses.
@@ -101,11 +103,15 @@ public record ControlScope(
     /** The planner that places queues. */
     public interface Planner {
         /**
-         * Spreads the leaders evenly. Returns at once; the moves continue in the background.
+         * Spreads the leaders evenly. Completes when the moves are planned; they continue in the background.
          *
          * @param weights how much each queue counts; one with 0 stays where it is
          */
-        void rebalance(ToLongFunction<QueueName> weights);
+        CompletionStage<?> rebalance(ToLongFunction<QueueName> weights);
+
+        /** Null if this node has begun no rebalance. */
+        @Nullable
+        RebalanceProgress rebalanceProgress(Supplier<ClusterImage> current);
 
         /** What a rebalance by number would do in this image. */
         List<LeaderMoves> rebalancePlan(ClusterImage image);

@@ -7,6 +7,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
@@ -422,7 +423,8 @@ class PlacementControllerTest {
                 .rebalance(queue -> queue.value().startsWith("a") ? 1 : 0)
                 .toCompletableFuture();
         pass(30);
-        assertThat(moved).isCompletedWithValue(4);
+        assertThat(moved.thenApply(each -> each.progress(() -> scene.image)))
+                .isCompletedWithValue(new RebalanceProgress(4, 4, true));
         assertThat(scene.image.load(n("A")).leaders()).isEqualTo(5);
         assertThat(scene.image.load(n("B")).leaders()).isEqualTo(2);
     }
@@ -439,8 +441,10 @@ class PlacementControllerTest {
                         new LeaderMoves(n("A").value(), n("B").value(), 3),
                         new LeaderMoves(n("A").value(), n("C").value(), 3));
         var moved = controller.rebalance(queue -> 1).toCompletableFuture();
+
         pass(30);
-        assertThat(moved).isCompletedWithValue(6);
+        assertThat(moved.thenApply(each -> each.progress(() -> scene.image)))
+                .isCompletedWithValue(new RebalanceProgress(6, 6, true));
         assertThat(scene.image.load(n("B")).leaders()).isEqualTo(3);
         assertThat(scene.image.load(n("C")).leaders()).isEqualTo(3);
     }
