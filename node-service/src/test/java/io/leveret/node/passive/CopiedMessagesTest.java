@@ -11,9 +11,11 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.QueueName;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -142,6 +144,36 @@ class CopiedMessagesTest extends TwoClusters {
                 .until(() -> passive.messageCount("dead") >= 2 && passive.messageCount("later") >= 1);
         assertThat(takeAll(second, "dead")).containsOnly(0, 1);
         assertThat(takeAll(second, "later")).containsOnly(7);
+    }
+
+    /** The queues become active one after the other, and the first ones expire their messages at once. */
+    @Test
+    void deadLettersOfAPromotionWaitForTheirTarget() throws Exception {
+        int sources = 200;
+        Channel active = channel(first);
+        for (int i = 0; i < sources; i++) {
+            declare(active, "q" + i, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "z"));
+        }
+        declare(active, "z", Map.of());
+        follow(second, first);
+        AMQP.BasicProperties shortLived =
+                new AMQP.BasicProperties.Builder().expiration("2000").build();
+        for (int i = 0; i < sources; i++) {
+            active.basicPublish("", "q" + i, shortLived, String.valueOf(i).getBytes(UTF_8));
+        }
+        active.waitForConfirmsOrDie(SOON.toMillis());
+        caughtUp(second);
+        cutLink();
+        await().atMost(SOON).until(() -> active.messageCount("z") == sources);
+
+        promote(second);
+
+        Channel promoted = channel(second);
+        Set<Integer> arrived = new HashSet<>();
+        await().atMost(SOON).untilAsserted(() -> {
+            arrived.addAll(take(promoted, "z", Integer.MAX_VALUE));
+            assertThat(arrived).hasSize(sources);
+        });
     }
 
     @Test

@@ -171,6 +171,15 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         }
     }
 
+    /** A nack from a passive queue would drop the dead letters of a queue that has learnt of a promotion first. */
+    void received(OriginMessage.ToLeader message) {
+        if (mode == QueueMode.PASSIVE) {
+            core.refuse(message);
+        } else {
+            core.received(message);
+        }
+    }
+
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
         if (mode == QueueMode.SERVING) {
             restores.put(page, answer);
@@ -467,9 +476,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
-        if (mode == QueueMode.PASSIVE) {
-            return null;
-        }
+
         restores.publishing();
         MessageId id = queue.publish(message, origin, floor, isResent);
         if (trace != null && id != null) {

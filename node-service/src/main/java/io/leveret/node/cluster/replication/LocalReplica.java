@@ -284,7 +284,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         } else if (leading == null) {
             parts.toOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
         } else {
-            leading.core().received(message);
+            leading.received(message);
             parts.batchEnd().plan();
         }
     }

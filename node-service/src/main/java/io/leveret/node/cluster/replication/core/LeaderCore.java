@@ -183,7 +183,8 @@ public final class LeaderCore implements QueueLog {
      * Refuses a message and ends its session. Otherwise a later publish of the session could be accepted before this
      * one.
      */
-    private void refuse(OriginMessage.ToLeader message) {
+    /** Ends the session. Its origin keeps what is unanswered, and tries again. */
+    public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = origins.get(key);
         if (channel != null && channel.session == message.session()) {

@@ -5,6 +5,6 @@ public enum QueueMode {
     SERVING,
     /** A switchover has begun: publishes in flight and acks are taken, but nothing is delivered or expires. */
     PAUSED,
-    /** Publishes are refused, too. Only the replication link changes the queue. */
+    /** Publishes wait at their origins. Only the replication link changes the queue. */
     PASSIVE
 }
