@@ -22,7 +22,9 @@ class WarmUpIT {
             assertThat(cluster.folder().resolve("rabbit1.log"))
                     .content()
                     .contains("warming up")
-                    .doesNotContain("has failed", "ERROR")
+                    .doesNotContain("has failed")
+                    // Ratis logs a heartbeat that meets a closing node of the warm-up cluster.
+                    .doesNotContainPattern("ERROR(?!.*Failed appendEntries)")
                     .containsOnlyOnce("accepts clients");
             assertThat(cluster.get("/api/queues")).isEmpty();
             assertThat(cluster.raw(cluster.controlPort(1), "/actuator/health/liveness"))
