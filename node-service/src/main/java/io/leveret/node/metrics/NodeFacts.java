@@ -30,7 +30,4 @@ public record NodeFacts(
         LongSupplier diskFreeBytes,
         LongSupplier diskLowBytes,
         LongSupplier bodyBytes,
-        Supplier<JournalStatistics> journal) {
-    /** The RabbitMQ version whose interfaces Leveret implements. */
-    public static final String COMPATIBLE_VERSION = "3.10.8";
-}
+        Supplier<JournalStatistics> journal) {}

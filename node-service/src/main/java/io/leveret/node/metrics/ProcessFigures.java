@@ -2,6 +2,7 @@ package io.leveret.node.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.leveret.model.Plugins;
+import io.leveret.model.RabbitMq;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.NamedFeature;
 import io.leveret.model.view.NodeFigures;
@@ -91,9 +92,8 @@ public final class ProcessFigures {
     private List<Application> applications() {
         List<Application> all = new ArrayList<>();
         all.add(new Application("leveret", "Leveret", facts.version()));
-        all.add(new Application("rabbit", "The RabbitMQ whose interfaces Leveret has", NodeFacts.COMPATIBLE_VERSION));
-        Plugins.BUILT_IN.forEach(
-                name -> all.add(new Application(name, "A part of Leveret", NodeFacts.COMPATIBLE_VERSION)));
+        all.add(new Application("rabbit", "The RabbitMQ whose interfaces Leveret has", RabbitMq.VERSION));
+        Plugins.BUILT_IN.forEach(name -> all.add(new Application(name, "A part of Leveret", RabbitMq.VERSION)));
         return all;
     }
 

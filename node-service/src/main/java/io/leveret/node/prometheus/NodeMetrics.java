@@ -1,6 +1,7 @@
 package io.leveret.node.prometheus;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.leveret.model.RabbitMq;
 import io.leveret.node.amqp.server.AcceptLimit;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.auth.LoginAttempts;
@@ -36,9 +37,9 @@ record NodeMetrics(LocalFigures figures, ConnectionRegistry clients, Journal jou
         NodeFacts facts = figures.facts();
         Labels versions = Labels.of(
                 "rabbitmq_version",
-                NodeFacts.COMPATIBLE_VERSION,
+                RabbitMq.VERSION,
                 "prometheus_plugin_version",
-                NodeFacts.COMPATIBLE_VERSION,
+                RabbitMq.VERSION,
                 "erlang_version",
                 Runtime.version().toString(),
                 "product_name",

@@ -459,7 +459,7 @@ class ControlApiTest {
     @Test
     void theOverviewShowsTheCluster() {
         Reply overview = node.get("/overview");
-        expect(200, "\"rabbitmq_version\":\"3.10.8\"", overview);
+        expect(200, "\"rabbitmq_version\":\"3.13.7\"", overview);
         assertThat(overview.body()).contains("\"product_name\":\"Leveret\"", "\"object_totals\"", "\"listeners\"");
         expect(200, "\"name\":\"rabbit1@localhost\"", node.get("/nodes"));
         expect(200, "\"mem_used\":", node.get("/nodes/rabbit1@localhost"));

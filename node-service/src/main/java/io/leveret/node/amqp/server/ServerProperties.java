@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.RabbitMq;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,8 @@ final class ServerProperties {
         properties.put("information", "Licensed under the Apache License 2.0");
         properties.put("platform", "Java " + System.getProperty("java.version", "17"));
         properties.put("product", "Leveret");
-        properties.put("version", config.version());
+        properties.put("product_version", config.version());
+        properties.put("version", RabbitMq.VERSION);
         return properties;
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.RabbitMq;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
@@ -22,7 +23,6 @@ import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.resource.PermissionResource;
 import io.leveret.node.control.resource.PolicyResource;
 import io.leveret.node.control.resource.UserResource;
-import io.leveret.node.metrics.NodeFacts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -47,8 +47,8 @@ public final class DefinitionsExport {
     static DefinitionsView all(DefinitionsImage image, String version) {
         Collection<VhostName> vhosts = image.vhosts().keySet();
         return new DefinitionsView(
-                NodeFacts.COMPATIBLE_VERSION,
-                NodeFacts.COMPATIBLE_VERSION,
+                RabbitMq.VERSION,
+                RabbitMq.VERSION,
                 OverviewResource.PRODUCT,
                 version,
                 image.users().values().stream()
@@ -74,7 +74,7 @@ public final class DefinitionsExport {
     static DefinitionsView of(DefinitionsImage image, VhostName vhost) {
         List<VhostName> one = List.of(vhost);
         return new DefinitionsView(
-                NodeFacts.COMPATIBLE_VERSION,
+                RabbitMq.VERSION,
                 null,
                 null,
                 null,

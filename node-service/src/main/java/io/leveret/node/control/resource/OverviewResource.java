@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.RabbitMq;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
@@ -17,7 +18,6 @@ import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.Totals;
 import io.leveret.node.metrics.LocalFigures;
-import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.NodeTotals;
@@ -60,7 +60,7 @@ public final class OverviewResource {
         List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, selection);
         NodeTotals totals = Totals.sum(reports);
         return new OverviewView(
-                NodeFacts.COMPATIBLE_VERSION,
+                RabbitMq.VERSION,
                 "basic",
                 Map.of(
                         "global",
@@ -72,7 +72,7 @@ public final class OverviewResource {
                 LocalFigures.EXCHANGE_TYPES,
                 scope.version(),
                 PRODUCT,
-                NodeFacts.COMPATIBLE_VERSION,
+                RabbitMq.VERSION,
                 ParameterResource.clusterName(image.definitions()),
                 Runtime.version().toString(),
                 "Java " + Runtime.version(),

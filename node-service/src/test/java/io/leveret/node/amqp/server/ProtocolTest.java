@@ -85,6 +85,8 @@ class ProtocolTest {
                     .isEqualTo("PLAIN AMQPLAIN");
             assertThat(start.serverProperties())
                     .containsEntry("product", "Leveret")
+                    .containsEntry("version", "3.13.7")
+                    .containsKey("product_version")
                     .containsEntry("cluster_name", "golden")
                     .containsEntry("capabilities", CAPABILITIES);
             client.startOk("PLAIN", "\0guest\0guest", true);
