@@ -1,5 +1,6 @@
 package io.leveret.admin;
 
+import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.util.Map;
@@ -19,6 +20,7 @@ public class AdminApplication {
     private static final int EXIT_CONFIG = 78;
 
     public static void main(String[] arguments) {
+        AnyHostName.acceptInTls();
         Map<String, Object> properties;
         try {
             // The node logs what has no effect, so the admin does not.

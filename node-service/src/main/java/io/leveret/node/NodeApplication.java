@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
@@ -33,6 +34,7 @@ public final class NodeApplication {
     @SuppressWarnings("IllegalCatch") // the last place to report in one line why the node cannot start
     public static void main(String[] arguments) {
         forgetAddressesSoon();
+        AnyHostName.acceptInTls();
         RabbitMqSettings settings;
         NodeConfig config;
         try {

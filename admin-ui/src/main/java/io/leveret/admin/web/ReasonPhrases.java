@@ -1,10 +1,10 @@
 package io.leveret.admin.web;
 
+import io.leveret.model.server.AnyHostName;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import org.apache.coyote.Processor;
 import org.apache.coyote.Response;
-import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11OutputBuffer;
 import org.apache.coyote.http11.Http11Processor;
 import org.apache.coyote.http11.OutputFilter;
@@ -19,7 +19,7 @@ import org.springframework.util.ReflectionUtils;
  * compare it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat lacks that field, the admin
  * logs a warning and answers without the phrases, and {@code ReasonPhrasesTest} fails.
  */
-public final class ReasonPhrases extends Http11NioProtocol {
+public final class ReasonPhrases extends AnyHostName {
     private static final String LINE_END = "\r\n";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReasonPhrases.class);

@@ -81,6 +81,9 @@ public record NodeConfig(
         DiscoverySettings discovery = DiscoverySettings.read(settings);
         boolean isAlone = members.size() == 1 && !discovery.namesOthers();
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
+        if (!isAlone) {
+            TlsSettings.checkHosts(settings, members);
+        }
         return new NodeConfig(
                 name,
                 role(settings),

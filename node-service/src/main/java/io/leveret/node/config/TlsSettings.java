@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.MemberAddress;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.node.amqp.server.TlsConfig.ClientCertificates;
 import io.leveret.node.amqp.server.TlsConfig.LoginFrom;
@@ -84,6 +85,16 @@ public record TlsSettings(
                         .toList(),
                 settings.flag(CLUSTER),
                 settings.flag(REQUIRE));
+    }
+
+    /** Java matches no certificate with a host name that has an underscore, so such nodes would never meet. */
+    static void checkHosts(EnvironmentSettings settings, List<MemberAddress> members) {
+        for (MemberAddress each : members) {
+            if (each.host().contains("_") && settings.flag(CLUSTER)) {
+                throw new ConfigException(CLUSTER + ": a certificate cannot name the host " + each.host()
+                        + ", because it has an underscore. Give the nodes other host names, or addresses, in LEVERET_INITIAL_MEMBERS");
+            }
+        }
     }
 
     private static ClientCertificates clientCertificates(boolean isVerified, boolean isNeeded) {

@@ -1,5 +1,6 @@
 package io.leveret.node.prometheus;
 
+import io.leveret.model.server.AnyHostName;
 import io.leveret.node.tls.TlsFiles;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -66,6 +67,7 @@ public final class MetricsServer implements AutoCloseable {
     private static TomcatServletWebServerFactory factory(MetricsEndpoint endpoint) {
         TomcatServletWebServerFactory factory =
                 new TomcatServletWebServerFactory(endpoint.address().getPort());
+        factory.setProtocol(AnyHostName.class.getName());
         factory.setAddress(endpoint.address().getAddress());
         Compression compression = new Compression();
         compression.setEnabled(true);

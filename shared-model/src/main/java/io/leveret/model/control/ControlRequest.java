@@ -1,5 +1,7 @@
 package io.leveret.model.control;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -44,6 +46,25 @@ public record ControlRequest(
     }
 
     public URI uri() {
-        return URI.create((tls == null ? "http://" : "https://") + address + target);
+        return uri(address);
+    }
+
+    private URI uri(String authority) {
+        return URI.create((tls == null ? "http://" : "https://") + authority + target);
+    }
+
+    /** Whether Java's HTTP clients and older nodes would refuse the host name, as they do one with an underscore. */
+    boolean needsLookUp() {
+        return uri().getHost() == null;
+    }
+
+    /** The URI to connect to, with the address in place of a host name that would be refused. Blocks while it looks that up. */
+    public URI reachableUri() throws UnknownHostException {
+        if (!needsLookUp()) {
+            return uri();
+        }
+        String host = address.replaceFirst(":[0-9]+$", "");
+        String found = InetAddress.getByName(host).getHostAddress();
+        return uri((found.contains(":") ? "[" + found + "]" : found) + address.substring(host.length()));
     }
 }

@@ -1,5 +1,11 @@
 package io.leveret.model.control;
 
+import java.net.URI;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.http.HttpClient;
@@ -18,6 +24,12 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     private final HttpClient plain;
     /** A {@link SignedClient} has one context. */
     private final Map<SSLContext, HttpClient> secure = new ConcurrentHashMap<>();
+    /** The DNS may be slow, and callers of {@link #sendAsync} must not wait. */
+    private final Executor lookUps = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "control-look-up");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     public HttpTransport(Duration connectTimeout) {
         this.connectTimeout = connectTimeout;
@@ -40,7 +52,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     @Override
     public ControlResponse send(ControlRequest request) throws IOException {
         try {
-            return response(client(request).send(http(request), HttpResponse.BodyHandlers.ofByteArray()));
+            return response(request, client(request).send(http(request, reachable(request)), HttpResponse.BodyHandlers.ofByteArray()));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + request.address());
@@ -49,13 +61,36 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
 
     @Override
     public CompletableFuture<ControlResponse> sendAsync(ControlRequest request) {
-        return client(request)
-                .sendAsync(http(request), HttpResponse.BodyHandlers.ofByteArray())
-                .thenApply(HttpTransport::response);
+        return request.needsLookUp()
+                ? CompletableFuture.supplyAsync(() -> lookUp(request), lookUps).thenCompose(uri -> sendAsync(request, uri))
+                : sendAsync(request, request.uri());
     }
 
-    private static HttpRequest http(ControlRequest request) {
-        HttpRequest.Builder http = HttpRequest.newBuilder(request.uri())
+    private CompletableFuture<ControlResponse> sendAsync(ControlRequest request, URI uri) {
+        return client(request)
+                .sendAsync(http(request, uri), HttpResponse.BodyHandlers.ofByteArray())
+                .thenApply(http -> response(request, http));
+    }
+
+    private static URI lookUp(ControlRequest request) {
+        try {
+            return reachable(request);
+        } catch (ConnectException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    /** Fails as {@link HttpClient} does for a name without an address, so callers know that nothing was sent. */
+    private static URI reachable(ControlRequest request) throws ConnectException {
+        try {
+            return request.reachableUri();
+        } catch (UnknownHostException e) {
+            throw new ConnectException("no address for " + e.getMessage());
+        }
+    }
+
+    private static HttpRequest http(ControlRequest request, URI uri) {
+        HttpRequest.Builder http = HttpRequest.newBuilder(uri)
                 .timeout(request.timeout())
                 .method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
         // A user may type what no header can carry.
@@ -63,9 +98,9 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         return http.build();
     }
 
-    private static ControlResponse response(HttpResponse<byte[]> http) {
+    private static ControlResponse response(ControlRequest request, HttpResponse<byte[]> http) {
         HttpHeaders headers = http.headers();
         return new ControlResponse(
-                http.uri(), http.statusCode(), name -> headers.firstValue(name).orElse(null), http.body());
+                request.uri(), http.statusCode(), name -> headers.firstValue(name).orElse(null), http.body());
     }
 }

@@ -88,6 +88,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
             @Nullable Boolean isMember,
             Runnable answering)
             throws IOException {
+        RaftHostNames.register();
         RaftProperties properties = RaftTuning.of(settings);
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         clusterName = settings.clusterName();

@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.server.AnyHostName;
 import jakarta.servlet.http.HttpServlet;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
@@ -27,6 +28,7 @@ public final class ControlServer implements AutoCloseable {
             throw new IllegalArgumentException("the name " + address.getHostString() + " has no address");
         }
         TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(address.getPort());
+        factory.setProtocol(AnyHostName.class.getName());
         factory.setAddress(address.getAddress());
         factory.addConnectorCustomizers(connector -> {
             // Names may contain a slash, which is percent-encoded in a path.
