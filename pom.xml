@@ -47,6 +47,8 @@
     <jctools.version>4.0.5</jctools.version>
     <!-- Matches the regular expressions of users in linear time, so that none can hold a thread. -->
     <re2j.version>1.8</re2j.version>
+    <!-- Decrypts private keys: Java 17 reads neither OpenSSL's traditional form nor PKCS #8 with Triple DES. -->
+    <bouncycastle.version>1.84</bouncycastle.version>
     <!-- Connects shovels with other brokers, and is a client in tests. -->
     <amqp-client.version>5.28.0</amqp-client.version>
     <!-- RabbitMQ's client of the HTTP API, for tests. This line was made for RabbitMQ 3. -->
@@ -82,6 +84,7 @@
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><version>${rabbitmq-http-client.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>

@@ -21,11 +21,12 @@ public class AdminApplication {
 
     public static void main(String[] arguments) {
         AnyHostName.acceptInTls();
+        Map<String, String> environment;
         Map<String, Object> properties;
         try {
             // The node logs what has no effect, so the admin does not.
-            properties = AdminProperties.of(RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
-                    .environment());
+            environment = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName()).environment();
+            properties = AdminProperties.of(environment);
         } catch (InvalidSettingsException e) {
             System.err.println("the admin cannot start: " + e.getMessage());
             System.exit(EXIT_CONFIG);
@@ -33,6 +34,9 @@ public class AdminApplication {
         }
         SpringApplication application = new SpringApplication(AdminApplication.class);
         application.setDefaultProperties(properties);
+        if (properties.containsKey("server.ssl.bundle")) {
+            application.addInitializers(context -> context.addProtocolResolver(AdminProperties.key(environment)));
+        }
         application.run(arguments);
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.admin;
 
+import io.leveret.model.server.PemKey;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.settings.InvalidSettingsException;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.stream.Collectors;
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
     private static final String VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
+    private static final String VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
     private static final String BUNDLE = "spring.ssl.bundle.pem.admin.";
 
     private AdminProperties() {}
@@ -45,14 +47,27 @@ final class AdminProperties {
             properties.put("server.ssl.bundle", "admin");
             properties.put(BUNDLE + "reload-on-update", true);
             properties.put(BUNDLE + "keystore.certificate", certificate);
-            properties.put(BUNDLE + "keystore.private-key", environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""));
-            String password = environment.getOrDefault("LEVERET_ADMIN_TLS_PASSWORD", "");
-            if (!password.isEmpty()) {
-                properties.put(BUNDLE + "keystore.private-key-password", password);
+            properties.put(BUNDLE + "keystore.private-key", key(environment).location());
+            String versions = environment.getOrDefault(VERSIONS, "").strip();
+            if (!versions.isEmpty()) {
+                properties.put(BUNDLE + "options.enabled-protocols", versions(versions));
             }
             verifyClients(environment, properties);
         }
         return properties;
+    }
+
+    /** The private key for HTTPS. The context needs it as a resolver. */
+    static PemKey key(Map<String, String> environment) {
+        return new PemKey(
+                environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), environment.get("LEVERET_ADMIN_TLS_PASSWORD"));
+    }
+
+    private static String versions(String list) {
+        if (!list.matches("(?i)tlsv1\\.[23](, *tlsv1\\.[23])*")) {
+            throw new InvalidSettingsException(List.of(VERSIONS + ": '" + list + "' is not TLSv1.3, TLSv1.2 or both"));
+        }
+        return list.replaceAll("(?i) *tlsv", "TLSv");
     }
 
     /** As in RabbitMQ, certificates are demanded only together with their verification. */

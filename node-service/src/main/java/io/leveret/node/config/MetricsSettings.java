@@ -43,14 +43,15 @@ public final class MetricsSettings {
                 new InetSocketAddress(address, port),
                 path.replaceFirst("/+$", ""),
                 settings.flag("LEVERET_METRICS_PER_OBJECT"),
-                tls);
+                tls,
+                TlsSettings.versions(settings, "LEVERET_METRICS_TLS_VERSIONS"));
     }
 
     private static TlsFiles tls(EnvironmentSettings settings) {
         return new TlsFiles(
                 file(settings, "LEVERET_METRICS_TLS_CERTIFICATE", TLS_PORT),
                 file(settings, "LEVERET_METRICS_TLS_KEY", TLS_PORT),
-                null,
+                settings.given("LEVERET_METRICS_TLS_PASSWORD"),
                 settings.flag(NEED) ? file(settings, "LEVERET_METRICS_TLS_CA", NEED) : null);
     }
 

@@ -80,9 +80,7 @@ public record TlsSettings(
                 new TlsFiles(chain, key, settings.given(PASSWORD), authorities),
                 clientCertificates(isVerified, settings.flag(NEED)),
                 loginFrom(settings.text(LOGIN_FROM, "distinguished_name")),
-                settings.words(VERSIONS, String.join(",", TlsProtocols.VERSIONS)).stream()
-                        .map(TlsSettings::version)
-                        .toList(),
+                versions(settings, VERSIONS),
                 settings.flag(CLUSTER),
                 settings.flag(REQUIRE));
     }
@@ -104,11 +102,18 @@ public record TlsSettings(
         return isNeeded ? ClientCertificates.NEEDED : ClientCertificates.WANTED;
     }
 
-    private static String version(String word) {
+    /** The versions of TLS that this variable allows. */
+    static List<String> versions(EnvironmentSettings settings, String name) {
+        return settings.words(name, String.join(",", TlsProtocols.VERSIONS)).stream()
+                .map(word -> version(name, word))
+                .toList();
+    }
+
+    private static String version(String name, String word) {
         return TlsProtocols.VERSIONS.stream()
                 .filter(word::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(() -> new ConfigException(VERSIONS + ": '" + word + "' is neither TLSv1.3 nor TLSv1.2"));
+                .orElseThrow(() -> new ConfigException(name + ": '" + word + "' is neither TLSv1.3 nor TLSv1.2"));
     }
 
     private static LoginFrom loginFrom(String word) {

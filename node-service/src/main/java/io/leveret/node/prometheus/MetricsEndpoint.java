@@ -1,5 +1,6 @@
 package io.leveret.node.prometheus;
 
+import java.util.List;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ public record MetricsEndpoint(
         InetSocketAddress address,
         String path,
         boolean isPerObject,
-        @Nullable TlsFiles tls) {
+        @Nullable TlsFiles tls,
+ List<String> tlsVersions) {
     /** The name of the protocol in lists of listeners. */
     public String protocol() {
         return tls == null ? "http/prometheus" : "https/prometheus";

@@ -1,5 +1,6 @@
 package io.leveret.node.prometheus;
 
+import java.io.IOException;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.node.tls.TlsFiles;
 import java.io.UncheckedIOException;
@@ -74,7 +75,7 @@ public final class MetricsServer implements AutoCloseable {
         factory.setCompression(compression);
         TlsFiles tls = endpoint.tls();
         if (tls != null) {
-            factory.setSsl(ssl(tls));
+            factory.setSsl(ssl(tls, endpoint.tlsVersions()));
         }
         factory.addConnectorCustomizers(connector -> {
             AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
@@ -86,10 +87,15 @@ public final class MetricsServer implements AutoCloseable {
         return factory;
     }
 
-    private static Ssl ssl(TlsFiles files) {
+    private static Ssl ssl(TlsFiles files, List<String> versions) {
         Ssl ssl = new Ssl();
         ssl.setCertificate(files.certificate().toUri().toString());
-        ssl.setCertificatePrivateKey(Objects.requireNonNull(files.key()).toUri().toString());
+        try {
+            ssl.setCertificatePrivateKey(Objects.requireNonNull(files.pemKey()).read());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        ssl.setEnabledProtocols(versions.toArray(String[]::new));
         Path authorities = files.authorities();
         if (authorities != null) {
             ssl.setTrustCertificate(authorities.toUri().toString());

@@ -1,5 +1,6 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.server.PemKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -139,15 +140,14 @@ public record ClientTls(
         try {
             PemSslStore store = PemSslStore.load(PemSslStoreDetails.forCertificate(
                             Path.of(certificate).toUri().toString())
-                    .withPrivateKey(Path.of(key).toUri().toString())
-                    .withPrivateKeyPassword(keyPassword));
+                    .withPrivateKey(new PemKey(Path.of(key).toUri().toString(), keyPassword).read()));
             KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(new PemSslStoreBundle(store, null).getKeyStore(), new char[0]);
             return factory.getKeyManagers();
-        } catch (IllegalStateException | IllegalArgumentException | UncheckedIOException e) {
+        } catch (IllegalStateException | IllegalArgumentException | IOException | UncheckedIOException e) {
             throw new SSLException(
                     "certfile " + certificate + " or keyfile " + key + " cannot be read. They must be PEM files on this"
-                            + " node, and an encrypted key must be PKCS #8 with the right password",
+                            + " node, and an encrypted key needs its password",
                     e);
         }
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.server.PemKey;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,9 +42,6 @@ public record TlsFiles(
             properties.put(bundle + ".keystore.certificate", certificate.toUri().toString());
             properties.put(bundle + ".keystore.private-key", key.toUri().toString());
             properties.put(bundle + ".keystore.verify-keys", true);
-            if (password != null) {
-                properties.put(bundle + ".keystore.private-key-password", password);
-            }
         } else {
             String bundle = "spring.ssl.bundle.jks." + KEY_BUNDLE;
             properties.put(bundle + ".reload-on-update", true);
@@ -58,6 +56,11 @@ public record TlsFiles(
                     bundle + ".truststore.certificate", authorities.toUri().toString());
         }
         return properties;
+    }
+
+    /** Null for a PKCS12 store. The bundles need it as a resolver of their context. */
+    public @Nullable PemKey pemKey() {
+        return key == null ? null : new PemKey(key.toUri().toString(), password);
     }
 
     /** Leaves the password out. */

@@ -1,5 +1,6 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.server.PemKey;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -13,6 +14,10 @@ public final class WatchedBundles implements AutoCloseable {
     /** @throws RuntimeException when the files cannot be used */
     public WatchedBundles(TlsFiles files) {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("tls", files.bundles()));
+        PemKey key = files.pemKey();
+        if (key != null) {
+            context.addProtocolResolver(key);
+        }
         context.register(SslAutoConfiguration.class);
         context.refresh();
         material = new TlsMaterial(context.getBean(SslBundles.class), files.authorities() != null);

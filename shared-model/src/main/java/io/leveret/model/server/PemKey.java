@@ -1,0 +1,85 @@
+package io.leveret.model.server;
+
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.io.ApplicationResourceLoader;
+import org.springframework.core.io.AbstractResource;
+import org.springframework.core.io.ProtocolResolver;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.ResourceLoader;
+
+/**
+ * A PEM file with a private key, which may be encrypted in any way that OpenSSL offers. As a resolver of a Spring context, it
+ * lets SSL bundles read the decrypted key and still watch its file. Any thread.
+ *
+ * @param location a path or a URI
+ * @param password null when there is none
+ */
+public record PemKey(String location, @Nullable String password) implements ProtocolResolver {
+    private static final Pattern ENCRYPTED = Pattern.compile(
+            "(?s)-----BEGIN (ENCRYPTED PRIVATE KEY-----|\\w+ PRIVATE KEY-----\\s+Proc-Type).*?-----END [\\w ]+-----");
+
+    /**
+     * The text of the file, with the key decrypted.
+     *
+     * @throws IllegalStateException when the password is missing or wrong
+     */
+    public String read() throws IOException {
+        String text = file().getContentAsString(StandardCharsets.UTF_8);
+        Matcher key = ENCRYPTED.matcher(text);
+        if (!key.find()) {
+            return text;
+        }
+        if (password == null || password.isEmpty()) {
+            throw new IllegalStateException("the key in " + location + " is encrypted. Set its password");
+        }
+        String plain = KeyDecryption.decrypt(key.group(), password)
+                .orElseThrow(() -> new IllegalStateException(
+                        "the key in " + location + " cannot be decrypted. Is its password correct?"));
+        return text.substring(0, key.start()) + plain + text.substring(key.end());
+    }
+
+    private Resource file() {
+        return ApplicationResourceLoader.get().getResource(location);
+    }
+
+    @Override
+    public @Nullable Resource resolve(String asked, ResourceLoader loader) {
+        if (!asked.equals(location)) {
+            return null;
+        }
+        return new AbstractResource() {
+            @Override
+            public InputStream getInputStream() throws IOException {
+                return new ByteArrayInputStream(read().getBytes(StandardCharsets.UTF_8));
+            }
+
+            @Override
+            public boolean isFile() {
+                return file().isFile();
+            }
+
+            @Override
+            public File getFile() throws IOException {
+                return file().getFile();
+            }
+
+            @Override
+            public String getDescription() {
+                return location;
+            }
+        };
+    }
+
+    /** Leaves the password out. */
+    @Override
+    public String toString() {
+        return location;
+    }
+}
