@@ -35,10 +35,22 @@ applied: [
 # Nothing is installed if one of these is set.
 refused:
   ldap.enabled: users cannot come from LDAP, and without it other people could log in than before. Create the users in Leveret
-  configuration: the chart needs its own rabbitmq.conf. Move the lines that you added to extraConfiguration
   configurationExistingSecret: the chart needs its own rabbitmq.conf. Use extraConfigurationExistingSecret
   advancedConfigurationExistingSecret: it may say who can log in, and the chart does not read it. Use advancedConfiguration
   auth.tls.overrideCaCertificate: other clients would be trusted than before. Put the authority into ca.crt of auth.tls.existingSecret
+
+# Patterns for the lines that Bitnami's values.yaml has in "configuration". The chart's own rabbitmq.conf takes their place, so
+# nothing is installed if there is another line.
+usualLines:
+  - '(#.*|\{\{[^}]*\}\})?'
+  - 'cluster_formation\.(peer_discovery_backend *= *(rabbit_peer_discovery_)?k8s|(k8s|node_cleanup)\..*)'
+  - '(cluster_name|cluster_formation\.target_cluster_size_hint|default_user|default_pass|load_definitions) *= *\{\{.*'
+  - '(queue_(master|leader)_locator|total_memory_available_override_value|prometheus\.tcp\.port) *= *\{\{.*'
+  - '(listeners\.(ssl|tcp)\.default|management\.tcp\.port|ssl_options\.(verify|fail_if_no_peer_cert|password)) *= *\{\{.*'
+  - '(loopback_users|vm_memory_high_watermark)\..*= *\{\{.*'
+  - '(cluster_partition_handling|tcp_listen_options\.|auth_ldap\.).*'
+  - 'ssl_options\.(cacertfile|certfile|keyfile) *= */opt/bitnami/rabbitmq/certs/.*'
+  - 'default_pass = CHANGEME|queue_master_locator = min-masters|loopback_users\.guest = false|prometheus\.tcp\.port = 9419'
 
 # Why these have no effect.
 ignored:
@@ -49,6 +61,7 @@ ignored:
   clustering.partitionHandling: a minority always pauses, so that nothing needs to be healed
   clustering.rebalance: leaders move only on request. Run "rabbitmq-queues rebalance all" after an update
   communityPlugins: nothing is downloaded. "rabbitmq-plugins list" shows what is built in, such as delayed messages
+  configuration: the chart writes its own rabbitmq.conf from the other values
   featureFlags: feature flags switch on by themselves
   ingress.selfSigned: the chart makes no certificate for the ingress. Name one in ingress.existingSecret
   ldap: users cannot come from LDAP

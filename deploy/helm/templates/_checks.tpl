@@ -1,6 +1,7 @@
 {{/* Fails for values with which the cluster would not be what they ask for. */}}
 {{- define "leveret.check" -}}
 {{- $_ := include "leveret.withoutEffect" . }}
+{{- include "leveret.checkConfiguration" . }}
 {{- $isCluster := gt (int .Values.replicaCount) 1 }}
 {{- if and $isCluster (not .Values.clustering.enabled) }}
   {{- fail "clustering.enabled: several brokers with different queues would be behind one service. Enable it, or set replicaCount to 1" }}
@@ -18,6 +19,26 @@
 {{- end }}
 {{- if not (has .Values.podAntiAffinityPreset (list "" "soft" "hard")) }}
   {{- fail "podAntiAffinityPreset: write soft or hard, or leave it empty" }}
+{{- end }}
+{{- end }}
+
+{{/* Fails for lines that somebody has added to Bitnami's "configuration". It names only their keys, which are no secrets. */}}
+{{- define "leveret.checkConfiguration" -}}
+{{- $usual := (.Files.Get "files/keys.yaml" | fromYaml).usualLines | join "|" | printf "^(%s)$" }}
+{{- $own := list }}
+{{- $ldapDepth := 0 }}
+{{- range .Values.configuration | default "" | toString | splitList "\n" }}
+  {{- $line := trim . }}
+  {{- /* The block for LDAP is off, because ldap.enabled is refused. */}}
+  {{- if or $ldapDepth (regexMatch `^\{\{-? *if \.Values\.ldap\.enabled *-?\}\}$` $line) }}
+    {{- $begun := regexFindAll `\{\{-? *(if|range|with) ` $line -1 | len }}
+    {{- $ldapDepth = regexFindAll `\{\{-? *end\b` $line -1 | len | sub (add $ldapDepth $begun) }}
+  {{- else if not (regexMatch $usual $line) }}
+    {{- $own = splitList "=" $line | first | trim | append $own }}
+  {{- end }}
+{{- end }}
+{{- with $own }}
+  {{- fail (printf "configuration: the chart writes its own rabbitmq.conf. Move these lines to extraConfiguration: %s" (join ", " .)) }}
 {{- end }}
 {{- end }}
 

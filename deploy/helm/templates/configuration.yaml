@@ -35,4 +35,4 @@ stringData:
     {{- end }}
     {{- end }}
   extra.conf: {{ tpl .Values.extraConfiguration . | quote }}
-  advanced.config: {{ tpl .Values.advancedConfiguration . | default "[]." | quote }}
+  advanced.config: {{ tpl (.Values.advancedConfiguration | default "") . | default "[]." | quote }}

@@ -141,6 +141,20 @@ class HelmChartTest {
         assertThat(release.notes()).contains("no effect:\n  persistence.sise: this chart has no such value\n\n");
     }
 
+    @Test
+    void aWholeCopyOfBitnamisValuesInstallsUnlessItsConfigurationWasChanged() throws IOException {
+        HelmRelease release = HelmRelease.of("5-copied");
+        RabbitMqSettings settings = release.settings("shop-leveret-0", folder);
+
+        assertThat(settings.environment()).containsEntry("LEVERET_HEARTBEAT", "7");
+        assertThat(settings.remarks()).isEmpty();
+        assertThat(release.notes()).contains("configuration: the chart writes its own");
+        assertThat(release.find("Service", "shop-leveret").path("spec").has("externalTrafficPolicy"))
+                .isFalse();
+        assertThatThrownBy(() -> HelmRelease.of("6-own-configuration"))
+                .hasMessageEndingWith("extraConfiguration: auth_backends.1, default_pass");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
