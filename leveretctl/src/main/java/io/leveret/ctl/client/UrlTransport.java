@@ -18,7 +18,8 @@ final class UrlTransport {
     /** A timeout of 0 means no limit. */
     static ControlResponse send(ControlRequest request) throws IOException {
         int timeoutMillis = (int) request.timeout().toMillis();
-        HttpURLConnection connection = (HttpURLConnection) request.reachableUri().toURL().openConnection();
+        HttpURLConnection connection =
+                (HttpURLConnection) request.reachableUri().toURL().openConnection();
         SSLContext tls = request.tls();
         if (tls != null) {
             ((HttpsURLConnection) connection).setSSLSocketFactory(tls.getSocketFactory());

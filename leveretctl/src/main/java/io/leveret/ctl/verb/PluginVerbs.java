@@ -1,6 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.NodeUnreachable;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.NamePattern;
@@ -8,9 +9,9 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Plugins;
+import io.leveret.model.RabbitMq;
 import java.util.List;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -56,7 +57,7 @@ final class PluginVerbs {
                 .withArguments("<plugin> [<plugin> ...]", argumentsMin, Verb.ANY_NUMBER)
                 .withOptions(
                         Option.flag("--online", "Fails unless the node is running"),
-                        Option.flag("--offline", "Accepted for compatibility with RabbitMQ; no plugin is ever changed"),
+                        Option.flag("--offline", "Asks no node; no plugin is ever changed"),
                         Option.flag("--all", "Stands for all plugins"));
     }
 
@@ -64,7 +65,7 @@ final class PluginVerbs {
         String pattern = call.arguments().isEmpty() ? ".*" : call.argument(0);
         List<String> names =
                 PARTS.stream().filter(name -> isLike(name, pattern)).toList();
-        JsonNode version = call.client().get("/overview").path("rabbitmq_version");
+        boolean isRunning = isRunning(call);
         call.say("Listing plugins with pattern \"" + pattern + "\" ...");
         if (call.isJson()) {
             var json = Texts.NODES.objectNode();
@@ -72,11 +73,11 @@ final class PluginVerbs {
             var plugins = json.putArray("plugins");
             for (String name : names) {
                 ObjectNode plugin = plugins.addObject();
-                plugin.put("enabled", "enabled").put("name", name).put("running", true);
-                plugin.set("running_version", version);
-                plugin.set("version", version);
+                plugin.put("enabled", "enabled").put("name", name).put("running", isRunning);
+                plugin.put("running_version", isRunning ? RabbitMq.VERSION : null);
+                plugin.put("version", RabbitMq.VERSION);
             }
-            call.print(json.put("status", "running"));
+            call.print(json.put("status", isRunning ? "running" : "node_down"));
             return;
         }
         if (call.has("minimal")) {
@@ -84,11 +85,24 @@ final class PluginVerbs {
             return;
         }
         call.say(" Configured: E = explicitly enabled; e = implicitly enabled");
-        call.say(" | Status: * = running on " + call.node());
+        call.say(" | Status: "
+                + (isRunning
+                        ? "* = running on " + call.node()
+                        : "[failed to contact " + call.node() + " - status not shown]"));
         call.say(" |/");
         int width = names.stream().mapToInt(String::length).max().orElse(0);
-        names.forEach(
-                name -> call.print("[E*] " + name + " ".repeat(width - name.length() + 1) + version.asString("")));
+        String state = isRunning ? "[E*] " : "[E ] ";
+        names.forEach(name -> call.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION));
+    }
+
+    /** The plugins are known without a node. While an image is built there is no secret either. */
+    private static boolean isRunning(Call call) {
+        try {
+            call.client().get("/node");
+            return true;
+        } catch (NodeUnreachable | CtlFailure e) {
+            return false;
+        }
     }
 
     private static void directories(Call call) {
@@ -164,7 +178,9 @@ final class PluginVerbs {
     }
 
     private static void check(Call call) {
-        call.client().get("/node");
+        if (!call.has("offline")) {
+            call.client().get("/node");
+        }
         List<String> asked = call.arguments();
         call.say("Asking node " + call.node() + " if " + plugins(asked) + " enabled...");
         List<String> missing =

@@ -74,13 +74,12 @@ class ToolVerbsTest extends CtlTest {
 
     @Test
     void pluginsOfLeveretAreAlwaysEnabled() {
-        answers.put("GET /overview", "200 {\"rabbitmq_version\":\"3.10.8\"}");
         assertThat(run("list", "-E", "-m", "-q", "management$").out()).isEqualTo("""
                 rabbitmq_federation_management
                 rabbitmq_management
                 rabbitmq_shovel_management
                 """);
-        assertThat(run("list", "-q", "_management$").out()).contains("[E*] rabbitmq_management            3.10.8\n");
+        assertThat(run("list", "-q", "_management$").out()).contains("[E*] rabbitmq_management            3.13.7\n");
         assertThat(run("enable", "--offline", "rabbitmq_management").status()).isZero();
         assertThat(run("is_enabled", "rabbitmq_management", "-q"))
                 .isEqualTo(new Run(0, "Plugin rabbitmq_management is enabled on node " + NODE + "\n", ""));
@@ -187,6 +186,9 @@ class ToolVerbsTest extends CtlTest {
     @Test
     void pluginsAreEnabledWithoutANodeOrASecret() {
         assertThat(run(Map.of(), "enable", "rabbitmq_shovel").status()).isZero();
+        assertThat(run(Map.of(), "is_enabled", "--offline", "rabbitmq_shovel").status())
+                .isZero();
+        assertThat(run(Map.of(), "list", "shovel$").out()).contains("status not shown", "[E ] rabbitmq_shovel 3.13.7");
         assertThat(run(Map.of(), "enable", "--online", "rabbitmq_shovel").status())
                 .isEqualTo(69);
     }

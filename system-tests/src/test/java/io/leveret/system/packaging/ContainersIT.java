@@ -72,6 +72,8 @@ class ContainersIT {
                 """
                 rabbitmq-plugins enable --offline rabbitmq_management
                 rabbitmq-server -detached
+                rabbitmqctl stop_app
+                rabbitmqctl start_app
                 rabbitmqctl wait /var/lib/rabbitmq/mnesia/rabbit@localhost.pid
                 ps -o user= -C java
                 rabbitmqctl shutdown""");
