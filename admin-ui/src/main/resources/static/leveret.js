@@ -71,7 +71,7 @@
           const answer = await fetch(location.href, { headers, redirect: "manual", signal: AbortSignal.timeout(PATIENCE * 1000) });
           if (answer.type === "opaqueredirect" || answer.status === 401) {
             tell(false);
-            if (asOf) asOf.innerHTML = '<a href="/login">Signed out: log in</a>';
+            if (asOf) asOf.innerHTML = '<a href="">Signed out: log in</a>';
             return;
           }
           if (!answer.ok) throw new Error(String(answer.status));

@@ -25,7 +25,8 @@ public class AdminApplication {
         Map<String, Object> properties;
         try {
             // The node logs what has no effect, so the admin does not.
-            environment = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName()).environment();
+            environment = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
+                    .environment();
             properties = AdminProperties.of(environment);
         } catch (InvalidSettingsException e) {
             System.err.println("the admin cannot start: " + e.getMessage());

@@ -1,7 +1,8 @@
 package io.leveret.admin;
 
-import io.leveret.model.server.PemKey;
+import io.leveret.admin.web.PathPrefix;
 import io.leveret.model.MemberAddress;
+import io.leveret.model.server.PemKey;
 import io.leveret.model.settings.InvalidSettingsException;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
     private static final String VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
+    private static final String PREFIX = "LEVERET_ADMIN_PATH_PREFIX";
     private static final String BUNDLE = "spring.ssl.bundle.pem.admin.";
 
     private AdminProperties() {}
@@ -41,6 +43,14 @@ final class AdminProperties {
         String address = environment.getOrDefault("LEVERET_ADMIN_BIND", "");
         if (!address.isBlank()) {
             properties.put("server.address", address);
+        }
+        String prefix = environment.getOrDefault(PREFIX, "").strip().replaceAll("^/|/$", "");
+        if (!prefix.isEmpty()) {
+            if (!PathPrefix.VALID.matcher("/" + prefix).matches()) {
+                throw new InvalidSettingsException(List.of(PREFIX + " (management.path_prefix): '" + prefix
+                        + "' is not a path such as /mq, with up to 8 parts of letters, digits and ._~-"));
+            }
+            properties.put("server.servlet.context-path", "/" + prefix);
         }
         String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {

@@ -42,4 +42,16 @@ class AdminPropertiesTest {
                 .containsEntry("server.ssl.bundle", "admin")
                 .containsEntry("spring.ssl.bundle.pem.admin.keystore.private-key", "/k");
     }
+
+    @Test
+    void aPathPrefixAndVersionsOfTlsApply() {
+        assertThat(AdminProperties.of(Map.of(
+                        "LEVERET_ADMIN_PATH_PREFIX", "mq/",
+                        "LEVERET_ADMIN_TLS_CERTIFICATE", "/c",
+                        "LEVERET_ADMIN_TLS_VERSIONS", "tlsv1.3")))
+                .containsEntry("server.servlet.context-path", "/mq")
+                .containsEntry("spring.ssl.bundle.pem.admin.options.enabled-protocols", "TLSv1.3");
+        assertThatThrownBy(() -> AdminProperties.of(Map.of("LEVERET_ADMIN_PATH_PREFIX", "/a b")))
+                .hasMessageContaining("management.path_prefix");
+    }
 }

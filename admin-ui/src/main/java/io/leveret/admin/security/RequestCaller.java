@@ -19,7 +19,7 @@ class RequestCaller implements Caller {
     @Override
     public String via() {
         return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes attributes
-                        && attributes.getRequest().getRequestURI().startsWith("/api/")
+                        && RequestPaths.of(attributes.getRequest()).startsWith("/api/")
                 ? "api"
                 : "page";
     }

@@ -165,7 +165,7 @@ class SecurityConfig {
         return new HttpFirewall() {
             @Override
             public FirewalledRequest getFirewalledRequest(HttpServletRequest request) {
-                return request.getRequestURI().startsWith("/api/")
+                return RequestPaths.of(request).startsWith("/api/")
                         ? new UncheckedRequest(request)
                         : strict.getFirewalledRequest(request);
             }

@@ -38,9 +38,11 @@ class WebConfiguration {
     /** Treats {@code /api/users/} as {@code /api/users}, for every method. */
     @Bean
     FilterRegistrationBean<UrlHandlerFilter> trailingSlashes() {
+        // The handler's own pattern would have to include the path prefix.
         FilterRegistrationBean<UrlHandlerFilter> filter = new FilterRegistrationBean<>(
-                UrlHandlerFilter.trailingSlashHandler("/api/**").wrapRequest().build());
-        filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
+                UrlHandlerFilter.trailingSlashHandler("/**").wrapRequest().build());
+        filter.addUrlPatterns("/api/*");
+        filter.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after PathPrefix
         return filter;
     }
 

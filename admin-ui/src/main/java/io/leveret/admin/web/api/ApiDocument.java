@@ -1,6 +1,7 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.security.OpenToAll;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,9 +28,9 @@ class ApiDocument {
 
     @GetMapping({"/api", "/doc/stats.html"})
     @OpenToAll
-    ResponseEntity<Void> elsewhere() {
+    ResponseEntity<Void> elsewhere(HttpServletRequest request) {
         return ResponseEntity.status(HttpStatus.MOVED_PERMANENTLY)
-                .header(HttpHeaders.LOCATION, PAGE)
+                .header(HttpHeaders.LOCATION, request.getContextPath() + PAGE)
                 .build();
     }
 

@@ -1,6 +1,7 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.security.BodyMemory;
+import io.leveret.admin.security.RequestPaths;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
@@ -48,7 +49,7 @@ public final class JsonRequests extends OncePerRequestFilter {
     }
 
     private static boolean isForDefinitions(HttpServletRequest request) {
-        return request.getRequestURI().startsWith("/api/definitions");
+        return RequestPaths.of(request).startsWith("/api/definitions");
     }
 
     private static int bytesMax(HttpServletRequest request) {

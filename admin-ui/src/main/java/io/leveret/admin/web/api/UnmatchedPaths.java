@@ -1,5 +1,6 @@
 package io.leveret.admin.web.api;
 
+import io.leveret.admin.security.RequestPaths;
 import io.leveret.model.control.ApiError;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
@@ -61,7 +62,7 @@ class UnmatchedPaths {
     }
 
     private static boolean isApi(HttpServletRequest request) {
-        String path = request.getRequestURI();
+        String path = RequestPaths.of(request);
         return path.equals(API) || path.startsWith(API + "/");
     }
 }

@@ -48,7 +48,7 @@ public class PageAccess implements HandlerInterceptor {
                 session != null && session.getPrincipal() instanceof SignedInUser then ? current(then) : null;
         if (now == null) {
             request.logout();
-            response.sendRedirect("/login?ended");
+            response.sendRedirect(request.getContextPath() + "/login?ended");
             return false;
         }
         // A new context, because the one of the session is shared with its other requests.

@@ -3,6 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
+import io.leveret.admin.security.RequestPaths;
 import io.leveret.admin.web.text.RefusalTexts;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ class PageErrors {
         request.getParameterMap().forEach((name, values) -> fields.put(name, values[0]));
         fields.remove("_csrf");
         return new ModelAndView(
-                "question", Map.of("question", open.question(), "fields", fields, "action", request.getRequestURI()));
+                "question", Map.of("question", open.question(), "fields", fields, "action", RequestPaths.of(request)));
     }
 
     @ExceptionHandler

@@ -1,0 +1,101 @@
+package io.leveret.admin.web;
+
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
+import org.thymeleaf.TemplateEngine;
+
+/** Serves the admin under a path: one from the settings, or one that a proxy has removed and names in a header. */
+@Configuration(proxyBeanMethods = false)
+public class PathPrefix {
+    /** Its characters need no escaping in a URL or in HTML. */
+    public static final Pattern VALID = Pattern.compile("(/[\\w~-][\\w.~-]{0,63}){1,8}");
+
+    @Bean
+    static BeanPostProcessor prefixedLinks() {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessBeforeInitialization(Object bean, String name) {
+                if (bean instanceof TemplateEngine engine) {
+                    PrefixedLinks.addTo(engine);
+                }
+                return bean;
+            }
+        };
+    }
+
+    /** As in RabbitMQ, the root leads to the prefix. */
+    @Bean
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> rootRedirect(
+            @Value("${server.servlet.context-path:}") String prefix) {
+        return factory -> factory.addEngineValves(new ValveBase(true) {
+            @Override
+            public void invoke(Request request, Response response) throws IOException, ServletException {
+                if (request.getContext() == null && !response.isError() && "/".equals(request.getRequestURI())) {
+                    response.setStatus(Response.SC_MOVED_PERMANENTLY);
+                    response.setHeader("Location", prefix + "/");
+                } else {
+                    getNext().invoke(request, response);
+                }
+            }
+        });
+    }
+
+    /** Spring's filter for this header also believes {@code X-Forwarded-For}, with which anybody could be a loopback user. */
+    @Bean
+    FilterRegistrationBean<Filter> forwardedPrefix() {
+        FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>((request, response, chain) -> {
+            HttpServletRequest http = (HttpServletRequest) request;
+            String prefix = String.valueOf(http.getHeader("X-Forwarded-Prefix")).replaceFirst("/$", "");
+            // A proxy that leaves the configured prefix in the path may name it all the same.
+            boolean isRemoved =
+                    VALID.matcher(prefix).matches() && http.getContextPath().isEmpty();
+            chain.doFilter(isRemoved ? new Prefixed(http, prefix) : request, response);
+        });
+        filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ERROR);
+        filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
+        return filter;
+    }
+
+    /** The request as the browser has sent it. */
+    private static final class Prefixed extends HttpServletRequestWrapper {
+        private final String prefix;
+
+        Prefixed(HttpServletRequest request, String prefix) {
+            super(request);
+            this.prefix = prefix;
+        }
+
+        @Override
+        public String getContextPath() {
+            return prefix;
+        }
+
+        @Override
+        public String getRequestURI() {
+            return prefix + super.getRequestURI();
+        }
+
+        @Override
+        @SuppressWarnings("JdkObsolete") // the interface prescribes the type
+        public StringBuffer getRequestURL() {
+            StringBuffer url = super.getRequestURL();
+            return url.insert(url.length() - super.getRequestURI().length(), prefix);
+        }
+    }
+}
