@@ -95,6 +95,7 @@ final class BrokerControl {
                 parts.bridges,
                 parts.links,
                 config.shovels(),
+                config.firstStart().newVhosts(),
                 new Ports(listeners(config), parts.amqp),
                 parts.events,
                 config.shown(),

@@ -6,19 +6,19 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses sizes with units: {@code 50MB}, {@code 2GiB}, {@code 1024}. */
+/** Parses sizes with the units of RabbitMQ 3.13: {@code 50M} and {@code 50MB} are decimal, {@code 2Gi} and {@code 2GiB} binary. */
 public final class ByteSize {
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,18})\\s*([a-zA-Z]*)");
     private static final Map<String, Long> UNITS = Map.ofEntries(
             Map.entry("", 1L),
             Map.entry("b", 1L),
-            Map.entry("k", 1L << 10),
+            Map.entry("k", 1_000L),
             Map.entry("kib", 1L << 10),
             Map.entry("kb", 1_000L),
-            Map.entry("m", 1L << 20),
+            Map.entry("m", 1_000_000L),
             Map.entry("mib", 1L << 20),
             Map.entry("mb", 1_000_000L),
-            Map.entry("g", 1L << 30),
+            Map.entry("g", 1_000_000_000L),
             Map.entry("gib", 1L << 30),
             Map.entry("gb", 1_000_000_000L),
             Map.entry("ki", 1L << 10),
@@ -26,6 +26,7 @@ public final class ByteSize {
             Map.entry("gi", 1L << 30),
             Map.entry("ti", 1L << 40),
             Map.entry("tib", 1L << 40),
+            Map.entry("t", 1_000_000_000_000L),
             Map.entry("tb", 1_000_000_000_000L));
 
     private ByteSize() {}
@@ -44,5 +45,10 @@ public final class ByteSize {
         } catch (ArithmeticException tooLarge) {
             return OptionalLong.empty();
         }
+    }
+
+    /** As {@link #parse}, but a single letter is binary, as in {@code -Xmx2G}. The variables of Leveret mean that. */
+    public static OptionalLong parseVariable(String text) {
+        return parse(text.replaceFirst("(?i)[kmgt]$", "$0i"));
     }
 }

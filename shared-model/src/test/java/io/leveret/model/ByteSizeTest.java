@@ -11,9 +11,11 @@ class ByteSizeTest {
         assertThat(ByteSize.parse("50MB")).hasValue(50_000_000);
         assertThat(ByteSize.parse("50mb")).hasValue(50_000_000);
         assertThat(ByteSize.parse("2GiB")).hasValue(2L << 30);
-        assertThat(ByteSize.parse("2G")).hasValue(2L << 30);
+        assertThat(ByteSize.parse("2G")).hasValue(2_000_000_000);
+        assertThat(ByteSize.parseVariable("2G")).hasValue(2L << 30);
+        assertThat(ByteSize.parseVariable("2GB")).hasValue(2_000_000_000);
         assertThat(ByteSize.parse("3kB")).hasValue(3_000);
-        assertThat(ByteSize.parse("3k")).hasValue(3_072);
+        assertThat(ByteSize.parse("3k")).hasValue(3_000);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.MemberAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,10 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param dnsName resolves to the addresses of all nodes; null: there is no such name
  * @param foundersMin the number of nodes that a new cluster needs
- * @param contact the control address of a node whose cluster this one joins, as host:port; null: it may found one
+ * @param contacts the control addresses of nodes whose cluster this one joins, as host:port; empty: it may found one
  */
-public record DiscoverySettings(
-        @Nullable String dnsName, int foundersMin, @Nullable String contact) {
+public record DiscoverySettings(@Nullable String dnsName, int foundersMin, List<String> contacts) {
     private static final String DNS = "LEVERET_DISCOVERY_DNS";
     private static final String EXPECTED = "LEVERET_EXPECTED_NODES";
     private static final String JOIN = "LEVERET_JOIN";
@@ -24,18 +24,18 @@ public record DiscoverySettings(
             throw new ConfigException(EXPECTED + ": say how many nodes found the cluster, from 1 to 99. With " + DNS
                     + " alone, nodes that do not see each other yet would found several");
         }
-        String contact = settings.given(JOIN);
-        if (contact != null && dnsName != null) {
+        List<String> contacts = settings.words(JOIN, "").stream()
+                .map(each -> each.matches(".*:[0-9]+") ? each : each + ":" + MemberAddress.CONTROL_PORT)
+                .toList();
+        if (!contacts.isEmpty() && dnsName != null) {
             throw new ConfigException(
                     JOIN + ": a node that joins this one has no use for " + DNS + ". Set one of the two");
         }
-        boolean isComplete = contact == null || contact.matches(".*:[0-9]+");
-        return new DiscoverySettings(
-                dnsName, Integer.parseInt(expected), isComplete ? contact : contact + ":" + MemberAddress.CONTROL_PORT);
+        return new DiscoverySettings(dnsName, Integer.parseInt(expected), contacts);
     }
 
     /** Whether these settings speak of other nodes. */
     public boolean namesOthers() {
-        return dnsName != null || contact != null || foundersMin > 1;
+        return dnsName != null || !contacts.isEmpty() || foundersMin > 1;
     }
 }

@@ -4,11 +4,14 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.UserDefinition;
+import io.leveret.model.settings.VhostDefaults;
 import io.leveret.node.broker.auth.PasswordHash;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
 import io.leveret.node.control.definitions.StartDefinitions;
+import io.leveret.node.control.scope.NewVhosts;
 import io.leveret.node.runtime.Randomness;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings for the first start of a cluster, and the definitions that a node loads at each start.
+ * The settings for the first start of a cluster and for new vhosts, and the definitions that a node loads at each start.
  *
  * @param vhosts the first one is the default one
  * @param permissions patterns for configure, write and read
@@ -30,9 +33,11 @@ public record FirstStart(
         List<String> tags,
         List<String> permissions,
         List<VhostName> vhosts,
+        NewVhosts newVhosts,
         @Nullable Path definitions) {
     private static final int SALT_BYTES = 4;
     private static final int CLUSTER_ID_BYTES = 16;
+    private static final String QUEUE_TYPE = "LEVERET_DEFAULT_QUEUE_TYPE";
     private static final String PASSWORD = "LEVERET_DEFAULT_PASS";
 
     /** @throws ConfigException when a setting is wrong */
@@ -45,7 +50,8 @@ public record FirstStart(
         // A password may begin or end with a space.
         String password = settings.environment().getOrDefault(PASSWORD, "");
         if (password.isEmpty() && !user.equals("guest")) {
-            throw new ConfigException("LEVERET_DEFAULT_USER: " + user + " needs a password, in " + PASSWORD);
+            throw new ConfigException("LEVERET_DEFAULT_USER (default_user): " + user
+                    + " needs a password. Set default_pass in rabbitmq.conf, RABBITMQ_DEFAULT_PASS or " + PASSWORD);
         }
         return new FirstStart(
                 settings.text("LEVERET_CLUSTER_NAME", nodeName),
@@ -57,7 +63,22 @@ public record FirstStart(
                         pattern(settings, "LEVERET_DEFAULT_PERMISSION_WRITE"),
                         pattern(settings, "LEVERET_DEFAULT_PERMISSION_READ")),
                 List.copyOf(vhosts),
+                newVhosts(settings),
                 definitions == null ? null : Path.of(definitions).toAbsolutePath());
+    }
+
+    private static NewVhosts newVhosts(EnvironmentSettings settings) {
+        String type = settings.text(QUEUE_TYPE, "classic");
+        if (!type.equals("classic") && !type.equals("quorum")) {
+            throw new ConfigException(QUEUE_TYPE + ": '" + type + "' is neither classic nor quorum");
+        }
+        try {
+            return new NewVhosts(
+                    type.equals("quorum") ? type : null,
+                    VhostDefaults.parse(settings.environment().getOrDefault(VhostDefaults.VARIABLE, "")));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(VhostDefaults.VARIABLE + ": " + e.getMessage());
+        }
     }
 
     private static String pattern(EnvironmentSettings settings, String name) {
@@ -89,7 +110,19 @@ public record FirstStart(
                 permissions.get(0),
                 permissions.get(1),
                 permissions.get(2));
-        return FirstDefinitions.form(clusterName, clusterId, made, loaded != null && loaded.hasUsers() ? null : first);
+        List<DefinitionChange> changes = new ArrayList<>(
+                FirstDefinitions.form(clusterName, clusterId, made, loaded != null && loaded.hasUsers() ? null : first)
+                        .changes());
+        for (VhostName each : made) {
+            changes.addAll(newVhosts.changes(each, name -> creates(changes, name), randomness));
+        }
+        return new ClusterCommand.Form(changes);
+    }
+
+    private static boolean creates(List<DefinitionChange> changes, UserName name) {
+        return changes.stream()
+                .anyMatch(each -> each instanceof DefinitionChange.PutUser put
+                        && put.user().name().equals(name));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.ByteSize;
+import io.leveret.node.amqp.server.ConsumerLimits;
 import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.MemoryWatch;
@@ -34,6 +35,7 @@ public record NodeLimits(
     private static final String DISK = "LEVERET_DISK_FREE_LIMIT";
     private static final int CHANNELS_USUAL = 2047;
     private static final int CHANNELS_MOST = 65_535;
+    private static final int PREFETCH_MOST = 65_535;
     private static final int LOOPS_MOST = 1024;
     private static final int WARM_UP_MOST = 1_000_000;
     /** With the handover of leaders, a stop stays within the minute that most supervisors are set to give. */
@@ -54,7 +56,11 @@ public record NodeLimits(
                         number(settings, "LEVERET_CONNECTION_MAX", -1, 0, Integer.MAX_VALUE),
                         number(settings, "LEVERET_CHANNEL_MAX_PER_NODE", -1, 0, Integer.MAX_VALUE),
                         (int) message,
-                        usual.clientBytesMax()),
+                        usual.clientBytesMax(),
+                        new ConsumerLimits(
+                                number(settings, "LEVERET_CONSUMER_MAX_PER_CHANNEL", -1, 0, Integer.MAX_VALUE),
+                                (int) number(settings, "LEVERET_DEFAULT_CONSUMER_PREFETCH", 0, 0, PREFETCH_MOST),
+                                (int) number(settings, "LEVERET_DEFAULT_CHANNEL_PREFETCH", 0, 0, PREFETCH_MOST))),
                 channels == 0 ? CHANNELS_MOST : (int) channels,
                 settings.given(MEMORY),
                 settings.given(DISK),
@@ -73,7 +79,7 @@ public record NodeLimits(
         if (value == null || (fallback < 0 && value.equals("infinity"))) {
             return fallback;
         }
-        OptionalLong number = ByteSize.parse(value);
+        OptionalLong number = ByteSize.parseVariable(value);
         if (number.isEmpty() || number.getAsLong() < least || number.getAsLong() > most) {
             throw new ConfigException(name + ": '" + value + "' is not a number within " + least + " to " + most);
         }
@@ -100,8 +106,8 @@ public record NodeLimits(
             if (part >= 0 && part <= most) {
                 return (long) (memoryBytes * part);
             }
-        } else if (ByteSize.parse(text).isPresent()) {
-            return ByteSize.parse(text).getAsLong();
+        } else if (ByteSize.parseVariable(text).isPresent()) {
+            return ByteSize.parseVariable(text).getAsLong();
         }
         throw new ConfigException(
                 name + ": '" + text + "' is neither an amount, as 2GB, nor a part of the memory, as 0.4");

@@ -89,8 +89,9 @@ public record TlsSettings(
     static void checkHosts(EnvironmentSettings settings, List<MemberAddress> members) {
         for (MemberAddress each : members) {
             if (each.host().contains("_") && settings.flag(CLUSTER)) {
-                throw new ConfigException(CLUSTER + ": a certificate cannot name the host " + each.host()
-                        + ", because it has an underscore. Give the nodes other host names, or addresses, in LEVERET_INITIAL_MEMBERS");
+                throw new ConfigException(
+                        CLUSTER + ": a certificate cannot name the host " + each.host()
+                                + ", because it has an underscore. Give the nodes other host names, or addresses, in LEVERET_INITIAL_MEMBERS");
             }
         }
     }

@@ -279,10 +279,12 @@ public final class ClusterJoin {
     }
 
     private void findFirst() throws IOException {
-        String contact = config.discovery().contact();
+        List<String> contacts = config.discovery().contacts();
         try {
-            Roster found = contact == null ? search() : clusterOf(contact, Duration.ofNanos(Long.MAX_VALUE));
-            enter(found, contact != null || !found.has(config.nodeName()));
+            Roster found = contacts.isEmpty()
+                    ? search()
+                    : clusterOf(new TreeSet<>(contacts), Duration.ofNanos(Long.MAX_VALUE));
+            enter(found, !contacts.isEmpty() || !found.has(config.nodeName()));
         } finally {
             search = null;
         }
@@ -338,16 +340,30 @@ public final class ClusterJoin {
      * @throws IllegalStateException when the node names none in time, or could not reach this node
      */
     public Roster clusterOf(String control, Duration within) {
+        return clusterOf(Set.of(control), within);
+    }
+
+    private Roster clusterOf(Set<String> controls, Duration within) {
         long start = clock.nanoTime();
         while (true) {
             List<String> problems = new ArrayList<>();
-            for (Greeting answer : ask(Set.of(control), problems)) {
-                Optional<Roster> cluster = answer.cluster();
-                if (cluster.isPresent()) {
-                    checkPartner(answer);
-                    return cluster.get();
+            List<Greeting> members = new ArrayList<>();
+            for (Greeting answer : ask(controls, problems)) {
+                if (answer.cluster().isPresent()) {
+                    members.add(answer);
+                } else {
+                    problems.add(answer.node() + " is still looking for a cluster");
                 }
-                problems.add(answer.node() + " is still looking for a cluster");
+            }
+            long clusters = members.stream().map(Greeting::clusterId).distinct().count();
+            if (clusters == 1) {
+                checkPartner(members.get(0));
+                return members.get(0).cluster().orElseThrow();
+            } else if (clusters > 1) {
+                problems.add(
+                        0,
+                        "the nodes " + members.stream().map(Greeting::node).toList()
+                                + " belong to different clusters. Reset those that are in the wrong one");
             }
             if (clock.nanoTime() - start >= within.toNanos()) {
                 throw new IllegalStateException(

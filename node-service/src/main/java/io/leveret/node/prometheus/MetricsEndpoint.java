@@ -1,8 +1,8 @@
 package io.leveret.node.prometheus;
 
-import java.util.List;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ public record MetricsEndpoint(
         String path,
         boolean isPerObject,
         @Nullable TlsFiles tls,
- List<String> tlsVersions) {
+        List<String> tlsVersions) {
     /** The name of the protocol in lists of listeners. */
     public String protocol() {
         return tls == null ? "http/prometheus" : "https/prometheus";

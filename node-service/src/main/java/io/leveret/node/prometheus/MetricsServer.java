@@ -1,8 +1,8 @@
 package io.leveret.node.prometheus;
 
-import java.io.IOException;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.node.tls.TlsFiles;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -49,7 +49,8 @@ class HostNamesTest {
             String request = "GET /control/x HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(US_ASCII));
 
-            assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII)).contains(answer);
+            assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+                    .contains(answer);
         }
     }
 

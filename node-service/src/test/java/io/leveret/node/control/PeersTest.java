@@ -161,6 +161,7 @@ class PeersTest {
                 null,
                 null,
                 List.of(),
+                null,
                 new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false),
                 null,
                 Map.of(),

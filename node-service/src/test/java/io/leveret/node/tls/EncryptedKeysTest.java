@@ -35,12 +35,15 @@ class EncryptedKeysTest {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         Path both = Files.writeString(
-                folder.resolve("both.pem"), own.getCertificatePEM() + encrypted(own.getKeyPair().getPrivate(), cipher));
+                folder.resolve("both.pem"),
+                own.getCertificatePEM() + encrypted(own.getKeyPair().getPrivate(), cipher));
 
         try (WatchedBundles bundles = new WatchedBundles(new TlsFiles(both, both, PASSWORD, null))) {
-            assertThat(bundles.material().certificates()).containsExactly(own.getCertificate().getEncoded());
+            assertThat(bundles.material().certificates())
+                    .containsExactly(own.getCertificate().getEncoded());
         }
-        assertThat(ClientTls.of(Map.of("certfile", both.toString(), "password", PASSWORD), false).context())
+        assertThat(ClientTls.of(Map.of("certfile", both.toString(), "password", PASSWORD), false)
+                        .context())
                 .isNotNull();
         assertThatThrownBy(() -> new WatchedBundles(new TlsFiles(both, both, "black tea", null)))
                 .rootCause()
@@ -53,7 +56,9 @@ class EncryptedKeysTest {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
             if (cipher.contains("-")) {
-                writer.writeObject(key, new JcePEMEncryptorBuilder(cipher).setProvider(PROVIDER).build(PASSWORD.toCharArray()));
+                writer.writeObject(
+                        key,
+                        new JcePEMEncryptorBuilder(cipher).setProvider(PROVIDER).build(PASSWORD.toCharArray()));
             } else {
                 writer.writeObject(new JcaPKCS8Generator(
                         key,

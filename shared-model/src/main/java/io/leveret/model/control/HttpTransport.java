@@ -1,13 +1,10 @@
 package io.leveret.model.control;
 
-import java.net.URI;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
@@ -15,7 +12,10 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 
 /** Carries the requests of a {@link SignedClient} over pooled connections. Any thread. */
@@ -52,7 +52,9 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     @Override
     public ControlResponse send(ControlRequest request) throws IOException {
         try {
-            return response(request, client(request).send(http(request, reachable(request)), HttpResponse.BodyHandlers.ofByteArray()));
+            return response(
+                    request,
+                    client(request).send(http(request, reachable(request)), HttpResponse.BodyHandlers.ofByteArray()));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + request.address());
@@ -62,7 +64,8 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     @Override
     public CompletableFuture<ControlResponse> sendAsync(ControlRequest request) {
         return request.needsLookUp()
-                ? CompletableFuture.supplyAsync(() -> lookUp(request), lookUps).thenCompose(uri -> sendAsync(request, uri))
+                ? CompletableFuture.supplyAsync(() -> lookUp(request), lookUps)
+                        .thenCompose(uri -> sendAsync(request, uri))
                 : sendAsync(request, request.uri());
     }
 
@@ -101,6 +104,9 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     private static ControlResponse response(ControlRequest request, HttpResponse<byte[]> http) {
         HttpHeaders headers = http.headers();
         return new ControlResponse(
-                request.uri(), http.statusCode(), name -> headers.firstValue(name).orElse(null), http.body());
+                request.uri(),
+                http.statusCode(),
+                name -> headers.firstValue(name).orElse(null),
+                http.body());
     }
 }

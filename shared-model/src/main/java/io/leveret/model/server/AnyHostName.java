@@ -34,8 +34,7 @@ public class AnyHostName extends Http11NioProtocol {
                     return;
                 }
                 // Tomcat still checks the port.
-                byte[] plain =
-                        ("host" + host.group().substring(host.end(1))).getBytes(StandardCharsets.US_ASCII);
+                byte[] plain = ("host" + host.group().substring(host.end(1))).getBytes(StandardCharsets.US_ASCII);
                 MessageBytes standIn = MessageBytes.newInstance();
                 standIn.setBytes(plain, 0, plain.length);
                 super.parseHost(standIn);

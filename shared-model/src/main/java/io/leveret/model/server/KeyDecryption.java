@@ -28,7 +28,11 @@ final class KeyDecryption {
             byte[] key = decrypt(parser.readObject(), password.toCharArray()).getEncoded();
             return Optional.of("-----BEGIN PRIVATE KEY-----\n"
                     + Base64.getMimeEncoder().encodeToString(key) + "\n-----END PRIVATE KEY-----");
-        } catch (IOException | OperatorCreationException | PKCSException | IllegalArgumentException | IllegalStateException e) {
+        } catch (IOException
+                | OperatorCreationException
+                | PKCSException
+                | IllegalArgumentException
+                | IllegalStateException e) {
             return Optional.empty();
         }
     }
@@ -37,12 +41,15 @@ final class KeyDecryption {
             throws IOException, OperatorCreationException, PKCSException {
         if (key instanceof PEMEncryptedKeyPair traditional) {
             return traditional
-                    .decryptKeyPair(new JcePEMDecryptorProviderBuilder().setProvider(PROVIDER).build(password))
+                    .decryptKeyPair(new JcePEMDecryptorProviderBuilder()
+                            .setProvider(PROVIDER)
+                            .build(password))
                     .getPrivateKeyInfo();
         }
         if (key instanceof PKCS8EncryptedPrivateKeyInfo standard) {
-            return standard.decryptPrivateKeyInfo(
-                    new JceOpenSSLPKCS8DecryptorProviderBuilder().setProvider(PROVIDER).build(password));
+            return standard.decryptPrivateKeyInfo(new JceOpenSSLPKCS8DecryptorProviderBuilder()
+                    .setProvider(PROVIDER)
+                    .build(password));
         }
         throw new IOException("not an encrypted key");
     }

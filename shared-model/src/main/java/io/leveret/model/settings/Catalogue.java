@@ -70,6 +70,13 @@ final class Catalogue {
         return special == null ? rules.get(key) : special;
     }
 
+    /** Whether any known key begins with the same word as this one. */
+    boolean hasSection(String key) {
+        String word = key.replaceFirst("\\..*", "");
+        return find(key, "") != null
+                || rules.keySet().stream().anyMatch(each -> each.equals(word) || each.startsWith(word + "."));
+    }
+
     Map<String, Rule> all() {
         return Map.copyOf(rules);
     }

@@ -42,6 +42,8 @@ final class ClassicFormat {
             "vm_memory_high_watermark", "vm_memory_high_watermark.relative",
             "disk_free_limit", "disk_free_limit.absolute",
             "disk_free_limit.mem_relative", "disk_free_limit.relative",
+            "default_consumer_prefetch.false", "default_consumer_prefetch",
+            "default_consumer_prefetch.true", "default_consumer_prefetch.global",
             "default_permissions.1", "default_permissions.configure",
             "default_permissions.2", "default_permissions.write",
             "default_permissions.3", "default_permissions.read");
@@ -111,7 +113,10 @@ final class ClassicFormat {
 
     private void addTuple(String place, String key, Tuple tuple) {
         List<ErlangTerm> elements = tuple.elements();
-        if (isPair(tuple)) {
+        if (isPair(tuple) && elements.get(0).word().equals("encrypted")) {
+            throw new IllegalArgumentException(
+                    "encrypted values cannot be read. Write the value itself, or $(VARIABLE) in rabbitmq.conf");
+        } else if (isPair(tuple)) {
             add(place, key + "." + elements.get(0).word(), elements.get(1));
         } else if (!elements.isEmpty() && elements.get(0) instanceof Sequence first) {
             addList(place, key, first.elements()); // {[nodes], disc}: the type of the nodes says nothing here
@@ -143,6 +148,6 @@ final class ClassicFormat {
         String full = COMPLETED.getOrDefault(key, key);
         boolean isCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
         boolean isWithoutLimit = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
-        into.put(new Setting(place, isCategory ? full + ".level" : full, isWithoutLimit ? "0" : value));
+        into.putTerm(new Setting(place, isCategory ? full + ".level" : full, isWithoutLimit ? "0" : value));
     }
 }

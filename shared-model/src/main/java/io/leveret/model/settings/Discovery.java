@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** Finds the members of a cluster as {@code cluster_formation.*} says: from a list, the DNS, or the names of pods. */
 final class Discovery {
     static final String DNS = "LEVERET_DISCOVERY_DNS";
+    static final String JOIN = "LEVERET_JOIN";
 
     private static final String PREFIX = "cluster_formation.";
     private static final String BACKEND = PREFIX + "peer_discovery_backend";
     private static final String SIZE = PREFIX + "target_cluster_size_hint";
     private static final String HOSTNAME = PREFIX + "dns.hostname";
     private static final String NODES = PREFIX + "classic_config.nodes.";
-    private static final Pattern POD = Pattern.compile("(.+-)[0-9]+");
+    private static final Pattern POD = Pattern.compile("([^@]+@[^.]+-)([0-9]{1,2})((?:\\..*)?)");
     private static final int NODES_MAX = 99;
 
     private final String host;
@@ -70,12 +71,7 @@ final class Discovery {
         String name = backend.value().replaceFirst("^rabbit_peer_discovery_", "");
         switch (name) {
             case "classic_config" -> {
-                if (!nodes.isEmpty() && !nodes.contains(self)) {
-                    remarks.faults()
-                            .add(NODES + "*: this node, " + self + ", is not in the list. Set RABBITMQ_NODENAME"
-                                    + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
-                }
-                return nodes;
+                return nodes.isEmpty() || nodes.contains(self) ? nodes : joinListed(self, variables);
             }
             case "dns" -> {
                 if (value(HOSTNAME).isEmpty() || value(SIZE).isEmpty()) {
@@ -89,10 +85,7 @@ final class Discovery {
                 return List.of();
             }
             case "k8s" -> {
-                // A pod that was added by scaling has a higher number than the size says.
-                return Stream.concat(pods(backend).stream(), Stream.of(self))
-                        .distinct()
-                        .toList();
+                return pods(backend, self, variables);
             }
             default -> {
                 remarks.fault(
@@ -104,20 +97,58 @@ final class Discovery {
         }
     }
 
-    /** The pods of a StatefulSet are numbered from 0. */
-    private List<String> pods(Setting backend) {
-        Matcher pod = POD.matcher(host.replaceFirst("\\..*", ""));
+    /** A node that is not in the list joins those that are. */
+    private List<String> joinListed(String self, Map<String, String> variables) {
+        String list = NODES + "*: this node, " + self + ", is not in the list";
+        if (nodes.stream().anyMatch(each -> withoutDomain(each).equals(withoutDomain(self)))) {
+            // It is meant to be in the list, and would wait for itself.
+            remarks.faults()
+                    .add(list + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
+        } else {
+            remarks.warnings()
+                    .add(list + ", so it joins the cluster of " + String.join(" or ", nodes) + ", and forms none");
+            join(nodes, variables);
+        }
+        return List.of();
+    }
+
+    private static String withoutDomain(String node) {
+        return node.replaceFirst("(@[^.]*[A-Za-z][^.]*)\\..*", "$1");
+    }
+
+    private static void join(List<String> others, Map<String, String> variables) {
+        variables.put(JOIN, others.stream().map(Discovery::host).distinct().collect(Collectors.joining(",")));
+    }
+
+    static String host(String node) {
+        return node.substring(node.indexOf('@') + 1);
+    }
+
+    /**
+     * The pods of a StatefulSet are numbered from 0, and their names differ in nothing else. Without their number, pod 0 forms the
+     * cluster and each other pod joins those before it.
+     */
+    private List<String> pods(Setting backend, String self, Map<String, String> variables) {
+        Matcher pod = POD.matcher(self);
         String size = value(SIZE);
-        if (!pod.matches() || !size.matches("[1-9][0-9]?")) {
+        if (!pod.matches() || !size.matches("([1-9][0-9]?)?")) {
             remarks.fault(
                     backend,
-                    "say with " + SIZE + " how many pods there are, from 1 to " + NODES_MAX
-                            + ". They must belong to a StatefulSet");
+                    "the pods must belong to a StatefulSet of 1 to " + NODES_MAX
+                            + ", and be named after their hosts, such as"
+                            + " rabbit@mq-0.mq-headless.shop.svc.cluster.local. This node is " + self);
             return List.of();
         }
-        String suffix = value(PREFIX + "k8s.hostname_suffix");
-        return IntStream.range(0, Integer.parseInt(size))
-                .mapToObj(number -> "rabbit@" + pod.group(1) + number + suffix)
-                .collect(Collectors.toList());
+        List<String> pods = IntStream.range(0, Integer.parseInt(size.isEmpty() ? pod.group(2) : size))
+                .mapToObj(number -> pod.group(1) + number + pod.group(3))
+                .toList();
+        if (!size.isEmpty()) {
+            // A pod that was added by scaling has a higher number than the size says.
+            return Stream.concat(pods.stream(), Stream.of(self)).distinct().toList();
+        }
+        if (!pods.isEmpty()) {
+            join(pods, variables);
+        }
+        return List.of();
     }
 }

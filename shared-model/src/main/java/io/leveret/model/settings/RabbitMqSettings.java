@@ -30,7 +30,6 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     private static final String NAME = "LEVERET_NODE_NAME";
     private static final String MEMBERS = "LEVERET_INITIAL_MEMBERS";
     private static final String INTERFACE = "LEVERET_CLUSTER_INTERFACE";
-    private static final String JOIN = "LEVERET_JOIN";
     private static final int SECRET_LENGTH_USUAL = 16;
 
     /**
@@ -68,7 +67,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     private static RabbitMqSettings read(Map<String, String> environment, String host, SettingsReport remarks) {
         boolean isAbsent = environment.keySet().stream()
                 .noneMatch(each -> each.startsWith("RABBITMQ_")
-                        || Set.of(SettingFiles.FOLDER, StateFolder.VARIABLE, JOIN, Discovery.DNS)
+                        || Set.of(SettingFiles.FOLDER, StateFolder.VARIABLE, Discovery.JOIN, Discovery.DNS)
                                 .contains(each));
         if (isAbsent) {
             return new RabbitMqSettings(Map.copyOf(environment), List.of());
@@ -124,21 +123,19 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         String contact =
                 environment.getOrDefault("RABBITMQ_CLUSTER_NODE_NAME", "").strip();
         if (!contact.isEmpty() && !contact.equals(self)) {
-            variables.put(JOIN, host(contact));
+            variables.put(Discovery.JOIN, Discovery.host(contact));
         }
         boolean isLooking = members.size() > 1
-                || Stream.of(JOIN, Discovery.DNS)
+                || Stream.of(Discovery.JOIN, Discovery.DNS)
                         .anyMatch(each -> variables.containsKey(each) || environment.containsKey(each));
         if (isLooking || own.isBlank()) {
             variables.put(
                     MEMBERS,
                     (members.isEmpty() ? List.of(self) : members)
-                            .stream().map(each -> each + "=" + host(each)).collect(Collectors.joining(",")));
-            variables.putIfAbsent(INTERFACE, host(self));
+                            .stream()
+                                    .map(each -> each + "=" + Discovery.host(each))
+                                    .collect(Collectors.joining(",")));
+            variables.putIfAbsent(INTERFACE, Discovery.host(self));
         }
-    }
-
-    private static String host(String node) {
-        return node.substring(node.indexOf('@') + 1);
     }
 }

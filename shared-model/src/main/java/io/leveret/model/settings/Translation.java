@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.ByteSize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,9 @@ final class Translation {
     private static final String ADMIN_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
     private static final String ADMIN_VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String NONE = "none";
+    private static final String UNLIMITED = "infinity";
+    /** A node takes no higher limit. */
+    private static final int MESSAGE_BYTES_MAX = 128 << 20;
 
     private final Catalogue catalogue = Catalogue.ofKeys();
     private final Map<String, String> variables;
@@ -22,6 +26,8 @@ final class Translation {
     private final Set<String> loopbackUsers = new TreeSet<>(Set.of("guest"));
     private final Set<String> tags = new TreeSet<>();
     private final Set<String> isNone = new TreeSet<>();
+    private final VhostDefaults forVhosts = new VhostDefaults();
+    private final List<Setting> writtenForVhosts = new ArrayList<>();
     private final Discovery discovery;
     private boolean hasLoopbackUsers;
     private boolean hasTags;
@@ -36,6 +42,10 @@ final class Translation {
 
     void translate(SettingMap settings) {
         for (Setting each : settings.all()) {
+            if (settings.isFromTerms(each) && !catalogue.hasSection(each.key())) {
+                passOver(each);
+                continue;
+            }
             String absolute = each.key().replace(".relative", ".absolute");
             if (!absolute.equals(each.key()) && settings.has(absolute)) {
                 remarks.warn(each, "no effect, because " + absolute + " takes precedence");
@@ -44,6 +54,7 @@ final class Translation {
             }
         }
         lists.forEach((variable, values) -> variables.put(variable, String.join(",", values)));
+        vhostDefaults();
         if (isNone.contains("listeners.tcp")) {
             variables.put("LEVERET_AMQP_PORT", NONE);
         }
@@ -53,8 +64,18 @@ final class Translation {
         if (hasTags) {
             variables.put("LEVERET_DEFAULT_USER_TAGS", tags.isEmpty() ? NONE : String.join(",", tags));
         }
-        tls();
+        tls(settings);
         adminTls();
+    }
+
+    /** RabbitMQ takes any key in a file of terms, and people tune its insides there. */
+    private void passOver(Setting setting) {
+        String similar = catalogue.similar(setting.key());
+        if (similar == null) {
+            remarks.withoutEffect(setting, "Leveret has nothing of this kind");
+        } else {
+            remarks.warn(setting, "unknown, and without effect; did you mean " + similar + "?");
+        }
     }
 
     private void translate(Setting setting) {
@@ -79,18 +100,20 @@ final class Translation {
             case NONE -> remarks.withoutEffect(setting, rule.detail());
             case MISSING -> remarks.missing(setting, rule.detail());
             case REFUSED -> remarks.fault(setting, rule.detail());
-            default -> own(setting, value);
+            default -> own(setting, value, rule.detail());
         }
     }
 
-    private void own(Setting setting, String value) {
+    private void own(Setting setting, String value, String variable) {
         String key = setting.key();
         if (key.startsWith("cluster_formation.")) {
             discovery.set(setting);
         } else if (key.startsWith("loopback_users")) {
             loopbackUser(key, value);
-        } else if (key.startsWith("ssl_options.versions.")) {
-            tlsVersion(setting);
+        } else if (key.contains(".versions.")) {
+            tlsVersion(setting, variable);
+        } else if (variable.equals(VhostDefaults.VARIABLE)) {
+            vhostDefault(setting);
         } else if (key.startsWith("default_user_tags.")) {
             hasTags = true;
             change(tags, key.substring(key.indexOf('.') + 1), value);
@@ -104,12 +127,53 @@ final class Translation {
                     variables.put(ADMIN_VERIFY, String.valueOf(value.equals("verify_peer")));
                 case "management.ssl.port" -> adminTlsPort = setting;
                 case "management.listener.ssl" -> isAdminPlain = value.equals("false");
+                case "max_message_size" -> messageSize(setting, value, variable);
+                case "connection_max", "ranch_connection_max" -> variables.merge(variable, value, Translation::lower);
+                case "default_queue_type" -> variables.put(variable, value.contains("quorum") ? "quorum" : "classic");
                 case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
                     // The others ask for what a node does in any case.
                 }
             }
         }
+    }
+
+    private static String lower(String limit, String other) {
+        return other.equals(UNLIMITED) || (!limit.equals(UNLIMITED) && Long.parseLong(limit) < Long.parseLong(other))
+                ? limit
+                : other;
+    }
+
+    private void messageSize(Setting setting, String size, String variable) {
+        boolean isTooLarge = ByteSize.parse(size).orElseThrow() > MESSAGE_BYTES_MAX;
+        if (isTooLarge) {
+            remarks.warn(
+                    setting, "messages may have " + MESSAGE_BYTES_MAX + " bytes at most, and larger ones are refused");
+        }
+        variables.put(variable, isTooLarge ? String.valueOf(MESSAGE_BYTES_MAX) : size);
+    }
+
+    private void vhostDefault(Setting setting) {
+        try {
+            if (setting.value().lines().count() > 1) {
+                throw new IllegalArgumentException("the value has several lines");
+            }
+            forVhosts.put(setting.key(), setting.value());
+            writtenForVhosts.add(setting);
+        } catch (IllegalArgumentException e) {
+            remarks.fault(setting, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void vhostDefaults() {
+        forVhosts
+                .faults()
+                .forEach((start, fault) -> writtenForVhosts.stream()
+                        .filter(each -> each.key().startsWith(start + "."))
+                        .findFirst()
+                        .ifPresent(first -> remarks.fault(new Setting(first.place(), start, ""), fault)));
+        writtenForVhosts.forEach(each -> variables.merge(
+                VhostDefaults.VARIABLE, each.key() + "=" + each.value(), (all, line) -> all + "\n" + line));
     }
 
     private void loopbackUser(String key, String value) {
@@ -133,9 +197,12 @@ final class Translation {
     }
 
     /** A node opens its port with TLS when it has a certificate. RabbitMQ needs a listener, too. */
-    private void tls() {
+    private void tls(SettingMap settings) {
         boolean isOpen = variables.containsKey("LEVERET_TLS_PORT") && !isNone.contains("listeners.ssl");
         if (!isOpen) {
+            settings.all().stream()
+                    .filter(each -> each.key().matches("ssl_options\\.(certfile|verify)"))
+                    .forEach(each -> remarks.withoutEffect(each, "no port has TLS without listeners.ssl"));
             variables
                     .keySet()
                     .removeIf(
@@ -148,12 +215,11 @@ final class Translation {
         }
     }
 
-    private void tlsVersion(Setting setting) {
+    private void tlsVersion(Setting setting, String variable) {
         if (List.of("sslv3", "tlsv1", "tlsv1.1").contains(setting.value())) {
             remarks.missing(setting, "versions before TLS 1.2 are not offered");
         } else {
-            lists.computeIfAbsent("LEVERET_TLS_VERSIONS", key -> new ArrayList<>())
-                    .add(setting.value());
+            lists.computeIfAbsent(variable, key -> new ArrayList<>()).add(setting.value());
         }
     }
 

@@ -65,7 +65,11 @@ final class ValueType {
             case "flag" ->
                 check(value.equals("true") || value.equals("false"), value, "is neither true nor false", value);
             case "size" ->
-                check(ByteSize.parse(value).isPresent(), value, "is not a size such as 1048576 or 2GB", value);
+                check(
+                        ByteSize.parse(value).isPresent(),
+                        value,
+                        "is not a size such as 1048576 or 2GB",
+                        value.replaceFirst("(?i)[kmgt]$", "$0B"));
             case "port", "address" -> check(isAddress(value), value, "is not a port, or an address with a port", value);
             case "level" -> {
                 String level = LEVELS.getOrDefault(value.toLowerCase(Locale.ROOT), "");

@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Plugins;
 import io.leveret.model.settings.ErlangTermReader.NotATermException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,26 +8,14 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the environment variables of RabbitMQ and its images. They win over the files. */
 final class Variables {
     private static final String PREFIX = "RABBITMQ_";
     private static final String FROM_FILE = "_FILE";
-    private static final Set<String> PLUGINS_PRESENT = Set.of(
-            "rabbitmq_management",
-            "rabbitmq_management_agent",
-            "rabbitmq_prometheus",
-            "rabbitmq_shovel",
-            "rabbitmq_shovel_management",
-            "rabbitmq_federation",
-            "rabbitmq_federation_management",
-            "rabbitmq_consistent_hash_exchange",
-            "rabbitmq_delayed_message_exchange",
-            "rabbitmq_event_exchange",
-            "rabbitmq_tracing",
-            "rabbitmq_auth_mechanism_ssl");
+    private static final List<String> DISCOVERY_PLUGINS =
+            List.of("rabbitmq_peer_discovery_k8s", "rabbitmq_peer_discovery_common");
 
     private final Map<String, String> environment;
     private final SettingMap settings;
@@ -157,19 +146,18 @@ final class Variables {
     /** The plugins in a file such as {@code [rabbitmq_management,rabbitmq_shovel].} */
     void plugins(Path file) {
         String name = String.valueOf(file.getFileName());
+        String text = SettingsText.read(file, remarks);
         try {
-            if (ErlangTermReader.read(Files.readString(file)) instanceof ErlangTerm.Sequence list) {
+            if (!text.isBlank() && ErlangTermReader.read(text) instanceof ErlangTerm.Sequence list) {
                 list.elements().forEach(each -> plugin(name, each.word()));
             }
-        } catch (IOException e) {
-            remarks.faults().add(file + ": the file cannot be read");
         } catch (NotATermException e) {
             remarks.faults().add(name + ":" + e.line() + " " + e.getMessage());
         }
     }
 
     private void plugin(String place, String name) {
-        if (!name.isEmpty() && !PLUGINS_PRESENT.contains(name)) {
+        if (!name.isEmpty() && !Plugins.BUILT_IN.contains(name) && !DISCOVERY_PLUGINS.contains(name)) {
             remarks.missing(new Setting(place, place, name), "Leveret does not have the plugin " + name);
         }
     }

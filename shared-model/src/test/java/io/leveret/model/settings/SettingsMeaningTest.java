@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.ByteSize;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.PermissionDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +62,16 @@ class SettingsMeaningTest {
         "include rabbitmq.conf, includes itself",
         "include [, neither a file name nor a pattern",
         "ssl_options.crl_check = peer, revoked certificates",
+        "credential_validator.validation_backend = rabbit_credential_validator_min_password_length, weak ones",
+        "default_policies.operator.a.max_lenght = 1, 'conf:1 default_policies.operator.a.max_lenght: unknown'",
+        "default_policies.operator.a.classic_queues.ha_mode = exactly, 'conf:1 default_policies.operator.a: '",
+        "default_policies.operator.a.expires = soon, not a duration",
+        "default_users.a.vhost_pattern = (, not a regular expression",
+        "default_queue_type = stream, is not classic or quorum",
+        "cluster_formation.classic_config.nodes.1 = rabbit@mq1.example.test, RABBITMQ_USE_LONGNAME",
+        "cluster_formation.peer_discovery_backend = k8s, StatefulSet",
+        "'[{rabbit, [{default_pass, {encrypted, <<\"x\">>}}]}].', encrypted values cannot be read",
+        "'[{rabbit, [{default_pass, {a, b}}]}].', unknown",
         "management.disable_basic_auth = true, would still accept passwords",
         "management.restrictions.operator_policy_changes.disabled = true, could still change"
     })
@@ -143,5 +157,85 @@ class SettingsMeaningTest {
         assertThat(read())
                 .containsEntry("LEVERET_NODE_NAME", "rabbit@mq1.example.test")
                 .containsEntry("LEVERET_AMQP_PORT", "5673");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "disk_free_limit.absolute = 2G | LEVERET_DISK_FREE_LIMIT | 2GB",
+                "max_message_size = 268435456 | LEVERET_MAX_MESSAGE_SIZE | 134217728",
+                "ranch_connection_max = 9;connection_max = 10 | LEVERET_CONNECTION_MAX | 9",
+                "connection_max = 10;ranch_connection_max = infinity | LEVERET_CONNECTION_MAX | 10",
+                "prometheus.tcp.listener = none | LEVERET_METRICS_PORT | none",
+                "[{rabbit, [{default_consumer_prefetch, {false, 250}}]}]. | LEVERET_DEFAULT_CONSUMER_PREFETCH | 250",
+                "[{rabbit, [{default_consumer_prefetch, {true, 9}}]}]. | LEVERET_DEFAULT_CHANNEL_PREFETCH | 9",
+                "cluster_formation.classic_config.nodes.1 = a@h1;cluster_formation.classic_config.nodes.2 = a@h2 | LEVERET_JOIN | h1,h2"
+            })
+    void aKeyReachesItsVariable(String lines, String variable, String value) throws IOException {
+        write(CONF, lines.replace(';', '\n'));
+
+        assertThat(read()).containsEntry(variable, value);
+    }
+
+    @Test
+    void tuningAndLimitsThatCannotApplyAreNamedWithTheirLines() throws IOException {
+        write(CONF, "max_message_size = 268435456");
+        write("advanced.config", """
+                [{rabbit, [{credit_flow_default_credit, {400, 200}}, {hearbeat, 5}]},
+                 {lager, [{error_logger_hwm, 1000}]}, {ssl, [{versions, ['tlsv1.2']}]}].""");
+        read();
+
+        assertThat(RabbitMqSettings.read(environment, "mq1").remarks().toString())
+                .contains(
+                        "rabbitmq.conf:1 max_message_size: messages may have 134217728 bytes at most",
+                        "did you mean heartbeat?",
+                        "advanced.config:1 credit_flow_default_credit",
+                        "advanced.config:2 lager.error_logger_hwm");
+    }
+
+    @Test
+    void withoutTheirNumberPodsJoinThoseBeforeThem() throws IOException {
+        write(CONF, "cluster_formation.peer_discovery_backend = rabbit_peer_discovery_k8s");
+        environment.put("RABBITMQ_NODENAME", "hare@mq-1-0.all-3.shop");
+        assertThat(read())
+                .doesNotContainKey("LEVERET_JOIN")
+                .containsEntry("LEVERET_INITIAL_MEMBERS", "hare@mq-1-0.all-3.shop=mq-1-0.all-3.shop");
+
+        environment.put("RABBITMQ_NODENAME", "hare@mq-1-2.all-3.shop");
+        assertThat(read()).containsEntry("LEVERET_JOIN", "mq-1-0.all-3.shop,mq-1-1.all-3.shop");
+    }
+
+    /** The expected values are those that RabbitMQ 3.13.7 has stored. */
+    @Test
+    void newVhostsGetTheDefaultsWhosePatternsMatch() throws IOException {
+        write(CONF, """
+                default_policies.operator.two.classic_queues.ha_mode = exactly
+                default_policies.operator.two.classic_queues.ha_params = 2
+                default_policies.operator.two.expires = 1h30m
+                default_policies.operator.two.max_length_bytes = 1MB
+                default_limits.vhosts.b.max_queues = 100
+                default_limits.vhosts.a.pattern = hop
+                default_limits.vhosts.a.max_connections = 7
+                default_users.app.vhost_pattern = ^shop
+                default_users.app.password = ' tea=#1'
+                default_users.app.tags = monitoring,policymaker
+                default_users.app.read = ^a
+                """);
+        VhostDefaults defaults = VhostDefaults.parse(read().get(VhostDefaults.VARIABLE));
+        VhostName shop = new VhostName("shop");
+        VhostName other = new VhostName("/");
+
+        assertThat(defaults.operatorPolicies(other).get(0).definition())
+                .isEqualTo(Map.of(
+                        "ha-mode", "exactly", "ha-params", 2L, "expires", 5_400_000L, "max-length-bytes", 1_048_576L));
+        assertThat(defaults.limits(shop)).isEqualTo(Map.of("max-connections", 7L));
+        assertThat(defaults.limits(other)).isEqualTo(Map.of("max-queues", 100L));
+        assertThat(defaults.users(other)).isEmpty();
+        assertThat(defaults.users(shop))
+                .containsExactly(new VhostDefaults.User(
+                        " tea=#1",
+                        List.of("monitoring", "policymaker"),
+                        new PermissionDefinition(new UserName("app"), shop, ".*", ".*", "^a")));
     }
 }

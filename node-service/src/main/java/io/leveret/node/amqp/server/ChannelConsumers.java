@@ -61,6 +61,8 @@ final class ChannelConsumers implements ConsumerSession.Host {
         timeouts = new ChannelTimeouts(context, unacked);
         replies = new DirectReplies(this::deliverReply, context);
         all = new ChannelPrefetch(context.executor(), consumers.all());
+        prefetch = context.limits().consumers().prefetch();
+        all.setLimit(context.limits().consumers().channelPrefetch());
     }
 
     /** Direct reply-to on this channel. */
@@ -76,6 +78,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
         }
         if (method.isGlobal() || context.isQosPerChannel()) {
             all.setLimit(method.prefetchCount());
+            prefetch = method.isGlobal() ? prefetch : 0; // it replaces the node's default
         } else {
             prefetch = method.prefetchCount();
             all.setLimit(0); // as in RabbitMQ: the later call counts

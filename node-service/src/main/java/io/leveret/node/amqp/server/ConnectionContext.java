@@ -19,7 +19,6 @@ import io.leveret.node.runtime.SerialExecutor;
  * @param name the connection's name in listings
  * @param owner the connection's id as the owner of exclusive queues
  * @param rights what the user may do in the vhost
- * @param messageBytesMax the largest message body that clients may publish
  * @param isCancelNotified whether the client understands basic.cancel from the server
  * @param isQosPerChannel whether a basic.qos of this client always means the channel, global or not
  */
@@ -35,7 +34,7 @@ record ConnectionContext(
         NodeClock clock,
         Outbound out,
         PublishWindow window,
-        int messageBytesMax,
+        ServerLimits limits,
         BodyBudget budget,
         Admission admission,
         boolean isCancelNotified,

@@ -338,7 +338,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 clock,
                 out,
                 window,
-                config.limits().messageBytesMax(),
+                config.limits(),
                 new BodyBudget(registry.bodies(), executor, reading),
                 registry.admission(),
                 done.hasCapability("consumer_cancel_notify"),

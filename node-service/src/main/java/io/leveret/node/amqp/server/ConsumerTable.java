@@ -18,8 +18,13 @@ final class ConsumerTable {
         this.context = context;
     }
 
-    /** @throws AmqpException when the node has no room for another consumer */
+    /** @throws AmqpException when the channel or the node has no room for another consumer */
     void add(ConsumerSession session) {
+        long most = context.limits().consumers().consumersMax();
+        if (most >= 0 && sessions.size() >= most) {
+            throw AmqpException.connection(
+                    ReplyCode.NOT_ALLOWED, "reached maximum (" + most + ") of consumers per channel");
+        }
         Admission.Permit permit = context.admission()
                 .consumer(
                         context.login().user(),

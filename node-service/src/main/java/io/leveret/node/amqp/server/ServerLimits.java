@@ -8,7 +8,8 @@ package io.leveret.node.amqp.server;
  * @param messageBytesMax the largest message body
  * @param clientBytesMax the estimated heap of all connections, channels and consumers
  */
-public record ServerLimits(long connectionsMax, long channelsMax, int messageBytesMax, long clientBytesMax) {
+public record ServerLimits(
+        long connectionsMax, long channelsMax, int messageBytesMax, long clientBytesMax, ConsumerLimits consumers) {
     /** The highest value of {@code messageBytesMax}: a larger body fits into no frame between nodes. */
     public static final int MESSAGE_BYTES_MOST = 128 << 20;
 
@@ -26,6 +27,10 @@ public record ServerLimits(long connectionsMax, long channelsMax, int messageByt
     public static ServerLimits usual(long heapBytes) {
         return new ServerLimits(
                 -1, -1, (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, heapBytes / BODIES_IN_HEAP)), heapBytes / 2);
+    }
+
+    public ServerLimits(long connectionsMax, long channelsMax, int messageBytesMax, long clientBytesMax) {
+        this(connectionsMax, channelsMax, messageBytesMax, clientBytesMax, ConsumerLimits.NONE);
     }
 
     public ServerLimits {

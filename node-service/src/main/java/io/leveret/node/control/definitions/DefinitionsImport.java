@@ -64,7 +64,7 @@ public final class DefinitionsImport {
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
         ImportedSettings settings = new ImportedSettings(file, plan, new ImportNotes(nodes));
-        new ImportedAccess(file, plan, scope.randomness()).read(importer);
+        new ImportedAccess(file, plan, scope.newVhosts(), scope.randomness()).read(importer);
         settings.readBeforeQueues();
         new ImportedTopology(plan).read(file);
         settings.readAfterQueues();

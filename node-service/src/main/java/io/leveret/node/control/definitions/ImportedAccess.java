@@ -16,6 +16,7 @@ import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.PermissionResource;
 import io.leveret.node.control.resource.UserResource;
 import io.leveret.node.control.resource.VhostResource;
+import io.leveret.node.control.scope.NewVhosts;
 import io.leveret.node.runtime.Randomness;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -33,11 +34,13 @@ final class ImportedAccess {
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
+    private final NewVhosts newVhosts;
     private final Randomness randomness;
 
-    ImportedAccess(DefinitionsFile file, ImportPlan plan, Randomness randomness) {
+    ImportedAccess(DefinitionsFile file, ImportPlan plan, NewVhosts newVhosts, Randomness randomness) {
         this.file = file;
         this.plan = plan;
+        this.newVhosts = newVhosts;
         this.randomness = randomness;
     }
 
@@ -46,6 +49,8 @@ final class ImportedAccess {
         DefinitionsImage before = plan.image();
         plan.readLast(file.entries("users"), this::user);
         plan.readLast(file.entries("vhosts"), this::vhost);
+        // One after the other, because a vhost may need the user whom an earlier one has brought.
+        file.entries("vhosts").forEach(each -> plan.read(List.of(each), entry -> addDefaults(entry, before)));
         plan.readLast(file.entries("permissions"), this::permission);
         plan.readLast(file.entries("topic_permissions"), this::topicPermission);
         plan.read(file.entries("vhosts"), entry -> {
@@ -129,6 +134,18 @@ final class ImportedAccess {
         if (word.equals("stream")) {
             entry.differs("its queues are classic by default, because there are no streams");
         }
+    }
+
+    private void addDefaults(ImportEntry entry, DefinitionsImage before) {
+        VhostName name = new VhostName(entry.text(NAME));
+        if (before.vhost(name) != null || plan.image().vhost(name) == null) {
+            return;
+        }
+        boolean hasType = VhostResource.namesQueueType(
+                metadata(entry, "default_queue_type").asString(""));
+        newVhosts.changes(name, user -> plan.image().user(user) != null, randomness).stream()
+                .filter(change -> !(hasType && change instanceof DefinitionChange.SetVhostSettings))
+                .forEach(change -> plan.addPart(entry, change));
     }
 
     /** The HTTP API of RabbitMQ writes these members into the vhost, and its command line into {@code metadata}. */

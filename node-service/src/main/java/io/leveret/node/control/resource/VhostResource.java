@@ -150,7 +150,10 @@ public final class VhostResource {
         List<String> tags = body.has("tags") ? tags(body.path("tags")) : current == null ? List.of() : current.tags();
         Answer answer =
                 resources.put(request, new DefinitionChange.PutVhost(new VhostDefinition(name, description, tags)));
-        storeSettings(request, name, body);
+        if (answer.status() == 201) {
+            addDefaults(request, name);
+        }
+        storeSettings(request, name, body, answer.status() == 201);
         if (answer.status() == 201 && request.user() != null) {
             // The user who creates a vhost gets all permissions in it.
             resources.change(
@@ -161,14 +164,33 @@ public final class VhostResource {
         return answer;
     }
 
-    private void storeSettings(ControlRequest request, VhostName name, JsonNode body) {
+    private void addDefaults(ControlRequest request, VhostName name) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        resources
+                .scope()
+                .newVhosts()
+                .changes(
+                        name,
+                        user -> image.user(user) != null,
+                        resources.scope().randomness())
+                .forEach(change -> resources.change(request, change));
+    }
+
+    private void storeSettings(ControlRequest request, VhostName name, JsonNode body, boolean isNew) {
+        String type = body.path(QUEUE_TYPE).asString("");
+        boolean hasType = isNew ? namesQueueType(type) : body.has(QUEUE_TYPE);
         VhostSettings current = resources.cluster().image().definitions().vhostSettings(name);
         VhostSettings wanted = new VhostSettings(
                 body.has("tracing") ? body.path("tracing").asBoolean(false) : current.isTraced(),
-                body.has(QUEUE_TYPE) ? queueType(body.path(QUEUE_TYPE).asString("")) : current.defaultQueueType());
+                hasType ? queueType(type) : current.defaultQueueType());
         if (!wanted.equals(current)) {
             resources.change(request, new DefinitionChange.SetVhostSettings(name, wanted));
         }
+    }
+
+    /** Whether this overrides the node's default for a new vhost. Exports and tools write "undefined" for none. */
+    public static boolean namesQueueType(String type) {
+        return !type.isEmpty() && !type.equals("undefined");
     }
 
     /** The default type from a request or a definitions file; null for classic queues. */

@@ -55,6 +55,7 @@ public record ControlScope(
         Bridges bridges,
         ReplicationLinks links,
         List<ShovelDefinition> staticShovels,
+        NewVhosts newVhosts,
         Listeners listeners,
         BrokerEvents events,
         Map<String, String> settings,
