@@ -152,7 +152,7 @@ class HelmChartTest {
         assertThat(release.find("Service", "shop-leveret").path("spec").has("externalTrafficPolicy"))
                 .isFalse();
         assertThatThrownBy(() -> HelmRelease.of("6-own-configuration"))
-                .hasMessageEndingWith("extraConfiguration: auth_backends.1, default_pass");
+                .hasMessageContaining("extraConfiguration: auth_backends.1, default_pass\n");
     }
 
     @ParameterizedTest
