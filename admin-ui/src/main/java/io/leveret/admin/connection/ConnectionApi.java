@@ -40,14 +40,14 @@ class ConnectionApi {
 
     @GetMapping("/connections")
     Object connections(HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(visible(user));
+        return ListQuery.of(request).apply(visible(request, user));
     }
 
     @GetMapping("/vhosts/{vhost}/connections")
     Object connectionsOfVhost(@PathVariable String vhost, HttpServletRequest request, SignedInUser user) {
         requireVhost(vhost);
         return ListQuery.of(request)
-                .apply(visible(user).stream()
+                .apply(visible(request, user).stream()
                         .filter(one -> one.vhost().equals(vhost))
                         .toList());
     }
@@ -55,7 +55,7 @@ class ConnectionApi {
     @GetMapping("/connections/username/{name}")
     Object connectionsOfUser(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
         return ListQuery.whole(request)
-                .apply(visible(user).stream()
+                .apply(visible(request, user).stream()
                         .filter(one -> one.user().equals(name))
                         .map(one -> new TrackedConnection(one.name(), one.vhost(), one.user(), one.node()))
                         .toList());
@@ -68,11 +68,12 @@ class ConnectionApi {
     ResponseEntity<Object> closeConnectionsOfUser(
             @PathVariable String name,
             @RequestHeader(name = "X-Reason", defaultValue = "Closed via management plugin") String reason,
+            HttpServletRequest request,
             SignedInUser user) {
         if (!user.isAdministrator() && !user.name().equals(name)) {
             throw ApiAccess.denied("User not authorised to access object");
         }
-        visible(user).stream()
+        visible(request, user).stream()
                 .filter(one -> one.user().equals(name) && !one.state().equals(CLOSING))
                 .forEach(one -> closeUnlessGone(one, reason));
         return ResponseEntity.noContent().build();
@@ -115,14 +116,14 @@ class ConnectionApi {
 
     @GetMapping("/channels")
     Object channels(HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(visibleChannels(user));
+        return ListQuery.of(request).apply(visibleChannels(request, user));
     }
 
     @GetMapping("/vhosts/{vhost}/channels")
     Object channelsOfVhost(@PathVariable String vhost, HttpServletRequest request, SignedInUser user) {
         requireVhost(vhost);
         return ListQuery.of(request)
-                .apply(visibleChannels(user).stream()
+                .apply(visibleChannels(request, user).stream()
                         .filter(one -> one.vhost().equals(vhost))
                         .toList());
     }
@@ -162,15 +163,16 @@ class ConnectionApi {
         return connection;
     }
 
-    private List<ConnectionView> visible(SignedInUser user) {
-        List<ConnectionView> all = queries.list(ControlPath.of("connections"), ConnectionView.class);
+    private List<ConnectionView> visible(HttpServletRequest request, SignedInUser user) {
+        List<ConnectionView> all =
+                queries.list(SampleWindows.of(request, ControlPath.of("connections")), ConnectionView.class);
         return all.stream()
                 .filter(one -> user.has(Tag.MONITORING) || user.name().equals(one.user()))
                 .toList();
     }
 
-    private List<ChannelView> visibleChannels(SignedInUser user) {
-        List<ChannelView> all = queries.list(ControlPath.of("channels"), ChannelView.class);
+    private List<ChannelView> visibleChannels(HttpServletRequest request, SignedInUser user) {
+        List<ChannelView> all = queries.list(SampleWindows.of(request, ControlPath.of("channels")), ChannelView.class);
         return all.stream()
                 .filter(one -> user.has(Tag.MONITORING) || user.name().equals(one.user()))
                 .toList();

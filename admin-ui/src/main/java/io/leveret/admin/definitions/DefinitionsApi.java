@@ -39,7 +39,7 @@ class DefinitionsApi {
         this.commands = commands;
     }
 
-    @GetMapping("/definitions")
+    @GetMapping({"/definitions", "/all-configuration"})
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> export(
             @RequestParam(required = false) @Nullable String download, HttpServletRequest request) {
@@ -57,7 +57,7 @@ class DefinitionsApi {
         return file(ListQuery.columns(request, definitions), download);
     }
 
-    @PostMapping({"/definitions", "/definitions/{vhost}"})
+    @PostMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})
     @RequiresTag(Tag.ADMINISTRATOR)
     @HasDryRun
     ResponseEntity<Object> load(
@@ -82,7 +82,7 @@ class DefinitionsApi {
 
     /** The upload of a web form or of {@code curl -F}. The part with the file may have any name. */
     @PostMapping(
-            path = {"/definitions", "/definitions/{vhost}"},
+            path = {"/definitions", "/all-configuration", "/definitions/{vhost}"},
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> upload(

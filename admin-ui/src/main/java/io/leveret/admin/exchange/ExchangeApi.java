@@ -44,13 +44,15 @@ class ExchangeApi {
 
     @GetMapping("/exchanges")
     Object exchanges(HttpServletRequest request, SignedInUser user) {
-        List<ExchangeView> exchanges = queries.list(ControlPath.of("exchanges"), ExchangeView.class);
+        List<ExchangeView> exchanges =
+                queries.list(SampleWindows.of(request, ControlPath.of("exchanges")), ExchangeView.class);
         return ListQuery.of(request).apply(VhostFilter.in(exchanges, ExchangeView::vhost, user::maySee));
     }
 
     @GetMapping("/exchanges/{vhost}")
     Object exchanges(@PathVariable String vhost, HttpServletRequest request) {
-        return ListQuery.of(request).apply(queries.list(ControlPath.of("exchanges", vhost), ExchangeView.class));
+        return ListQuery.of(request)
+                .apply(queries.list(SampleWindows.of(request, ControlPath.of("exchanges", vhost)), ExchangeView.class));
     }
 
     @GetMapping("/exchanges/{vhost}/{name}")
@@ -112,18 +114,29 @@ class ExchangeApi {
             throw ApiProblem.badRequest("payload_not_string");
         }
         String encoding = message.text("payload_encoding", "");
-        if (encoding.equals("base64")) {
-            JsonBody.requireBase64(payload);
-        } else if (!encoding.equals("string")) {
+        if (!encoding.equals("base64") && !encoding.equals("string")) {
             throw ApiProblem.badRequest(List.of("unsupported_encoding", encoding));
         }
-        PublishRequest request =
-                new PublishRequest(message.object("properties"), message.text("routing_key", ""), payload, encoding);
+        PublishRequest request = new PublishRequest(
+                message.object("properties"),
+                message.text("routing_key", ""),
+                encoding.equals("base64") ? base64(payload) : payload,
+                encoding);
         CommandAnswer answer = commands.apply(ExchangeMutations.publish(vhost, name, request));
         Map<String, Object> outcome = Json.object(answer.body());
         // Clients compare the answer with {"routed":true}, so "confirmed" is only added when it is false.
         outcome.remove("confirmed", true);
         return ResponseEntity.status(answer.status()).body(outcome);
+    }
+
+    /** Line breaks are allowed, because the command base64 writes them. Missing padding shows a truncated text. */
+    private static String base64(String payload) {
+        String letters = payload.replaceAll("[ \\t\\r\\n]+", "");
+        if (letters.length() % 4 != 0) {
+            throw ApiProblem.badRequest(List.of("not_base64", payload));
+        }
+        JsonBody.requireBase64(letters);
+        return letters;
     }
 
     private Object bindings(ControlPath path, HttpServletRequest request) {

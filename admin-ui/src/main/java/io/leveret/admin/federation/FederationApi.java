@@ -13,6 +13,7 @@ import io.leveret.admin.web.api.VhostFilter;
 import io.leveret.model.view.FederationLinkView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -40,6 +41,16 @@ class FederationApi {
     @RequiresTag(Tag.MONITORING)
     Object links(@PathVariable String vhost) {
         return queries.list(ControlPath.of("federation-links", vhost), FederationLinkView.class);
+    }
+
+    @GetMapping({"/federation-links/state/down", "/federation-links/{vhost}/state/down"})
+    @RequiresTag(Tag.MONITORING)
+    Object linksDown(@PathVariable(required = false) @Nullable String vhost, SignedInUser user) {
+        ControlPath path =
+                vhost == null ? ControlPath.of("federation-links") : ControlPath.of("federation-links", vhost);
+        return queries.list(path, FederationLinkView.class).stream()
+                .filter(link -> user.maySee(link.vhost()) && !link.status().equals("running"))
+                .toList();
     }
 
     /** @param node as RabbitMQ's clients send it; the link is found wherever it runs */

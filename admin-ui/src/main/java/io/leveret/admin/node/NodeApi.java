@@ -16,6 +16,7 @@ import io.leveret.model.view.FeatureView;
 import io.leveret.model.view.MemoryParts;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,13 @@ class NodeApi {
         return Map.of("memory", memory == null ? "not_available" : MemoryParts.completed(memory));
     }
 
+    @GetMapping("/nodes/{name}/memory/relative")
+    @RequiresTag(Tag.MONITORING)
+    Object relativeMemory(@PathVariable String name) {
+        Map<String, Object> memory = find(ControlPath.of("nodes", name)).memory();
+        return Map.of("memory", memory == null ? "not_available" : MemoryParts.percentages(memory));
+    }
+
     private NodeView find(ControlPath path) {
         return ApiProblem.found(queries.find(path, NodeView.class));
     }
@@ -89,6 +97,13 @@ class NodeApi {
     @RequiresTag(Tag.ADMINISTRATOR)
     Object features() {
         return queries.list(ControlPath.of("feature-flags"), FeatureView.class);
+    }
+
+    /** Leveret keeps what RabbitMQ 3.13 deprecates, such as mirrored queues. */
+    @GetMapping({"/deprecated-features", "/deprecated-features/used"})
+    @RequiresTag(Tag.ADMINISTRATOR)
+    Object deprecatedFeatures() {
+        return List.of();
     }
 
     /** Only a flag that is off is a change. Nodes of release 0.2.0 have none, and lack the path. */
@@ -125,8 +140,7 @@ class NodeApi {
         return health(ControlPath.of("healthchecks", "node", name));
     }
 
-    @GetMapping(
-            "/health/checks/{check:alarms|local-alarms|virtual-hosts|node-is-mirror-sync-critical|node-is-quorum-critical}")
+    @GetMapping("/health/checks/{check:" + Api.HEALTH_CHECKS + "}")
     Object health(@PathVariable String check) {
         return health(ControlPath.of("health", "checks", check));
     }

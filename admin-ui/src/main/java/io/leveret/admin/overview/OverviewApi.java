@@ -90,6 +90,6 @@ class OverviewApi {
     @GetMapping("/auth")
     @OpenToAll
     Object auth() {
-        return Map.of("enable_uaa", false, "uaa_client_id", "", "uaa_location", "");
+        return Map.of("oauth_enabled", false, "enable_uaa", false, "uaa_client_id", "", "uaa_location", "");
     }
 }

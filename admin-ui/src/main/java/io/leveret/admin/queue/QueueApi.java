@@ -20,6 +20,7 @@ import io.leveret.model.control.QueueAction;
 import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.QueueView;
+import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +43,7 @@ class QueueApi {
     private static final Set<String> ACK_MODES =
             Set.of("ack_requeue_true", "ack_requeue_false", "reject_requeue_true", "reject_requeue_false");
     private static final int FETCH_MAX = 10_000;
+    private static final String DETAILED = "detailed";
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -56,6 +58,15 @@ class QueueApi {
     @GetMapping("/queues")
     Object queues(HttpServletRequest request, SignedInUser user) {
         return list(ControlPath.of("queues"), user::maySee, request);
+    }
+
+    /** The plain list has all details. A vhost of this name keeps its path. */
+    @GetMapping("/queues/" + DETAILED)
+    Object detailed(HttpServletRequest request, SignedInUser user) {
+        boolean isVhost = user.maySee(DETAILED)
+                && queries.find(ControlPath.of("vhosts", DETAILED).withoutStatistics(), VhostView.class)
+                        .isPresent();
+        return isVhost ? queues(DETAILED, request) : queues(request, user);
     }
 
     @GetMapping("/queues/{vhost}")
@@ -157,11 +168,12 @@ class QueueApi {
         ListQuery query = ListQuery.of(request);
         boolean isInternal = "true".equals(request.getParameter("internal"));
         ControlPath path = isInternal ? whole.with("internal", "true") : whole;
-        List<QueueList.Key> keys = query.isPageByNames() && !isInternal ? keys(isShown) : List.of();
+        List<QueueList.Key> keys =
+                query.isPageByNames() && !isInternal && !SampleWindows.areAskedBy(request) ? keys(isShown) : List.of();
         if (!keys.isEmpty()) {
             return query.pageByNames(keys, page -> shown(queueList.freshRows(page), request));
         }
-        List<QueueView> queues = queries.list(listPath(request, path), QueueView.class);
+        List<QueueView> queues = queries.list(SampleWindows.of(request, listPath(request, path)), QueueView.class);
         return query.apply(shown(VhostFilter.in(queues, QueueView::vhost, isShown), request));
     }
 

@@ -14,6 +14,7 @@ import io.leveret.admin.web.api.ApiProblem;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.admin.web.api.ListQuery;
+import io.leveret.model.SaltedHash;
 import io.leveret.model.control.UserDeclaration;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.PermissionView;
@@ -23,6 +24,7 @@ import io.leveret.model.view.UserView;
 import io.leveret.model.view.VhostView;
 import io.leveret.model.view.WhoamiView;
 import jakarta.servlet.http.HttpServletRequest;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,8 @@ import org.springframework.web.bind.annotation.RequestBody;
 /** /api/users and /api/whoami. */
 @Api
 class UserApi {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     private final BrokerQueries queries;
     private final BrokerCommands commands;
 
@@ -48,6 +52,12 @@ class UserApi {
     @GetMapping("/whoami")
     Object whoami(SignedInUser user) {
         return new WhoamiView(user.name(), user.tags());
+    }
+
+    @GetMapping("/auth/hash_password/{password}")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    Object hash(@PathVariable String password) {
+        return Map.of("ok", SaltedHash.of(password, RANDOM));
     }
 
     @GetMapping("/users")

@@ -44,7 +44,7 @@ class VhostApi {
 
     @GetMapping("/vhosts")
     Object vhosts(HttpServletRequest request, SignedInUser user) {
-        List<VhostView> vhosts = queries.list(ControlPath.of("vhosts"), VhostView.class);
+        List<VhostView> vhosts = queries.list(SampleWindows.of(request, ControlPath.of("vhosts")), VhostView.class);
         return ListQuery.of(request).apply(VhostFilter.in(vhosts, VhostView::name, user::mayList));
     }
 

@@ -19,6 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
  * resumes where this one ended.
  */
 public final class Restore {
+    /** A plain import would skip server-named queues. */
+    private static final String IMPORT = "/definitions?restore=true";
+
     private final Call call;
     private final BackupFolder folder;
     private final Manifest manifest;
@@ -45,7 +48,7 @@ public final class Restore {
             queues.forEach(Restore::requireEmpty);
         }
         JsonNode definitions = folder.read(BackupFolder.DEFINITIONS);
-        ControlClient.accepted(call.client().ask("POST", "/definitions", withoutBridges(definitions)));
+        ControlClient.accepted(call.client().ask("POST", IMPORT, withoutBridges(definitions)));
         note(id, finished, false);
         for (QueueRestore queue : queues) {
             queue.fill(folder);
@@ -53,7 +56,7 @@ public final class Restore {
         }
         queues.forEach(QueueRestore::check);
         requireComplete(queues);
-        ControlClient.accepted(call.client().ask("POST", "/definitions", definitions));
+        ControlClient.accepted(call.client().ask("POST", IMPORT, definitions));
         note(id, finished, true);
         call.tell("The restore is complete: " + manifest.content() + ".", report("ok", queues));
     }

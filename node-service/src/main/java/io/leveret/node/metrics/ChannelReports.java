@@ -103,7 +103,8 @@ final class ChannelReports {
                                 true,
                                 "up",
                                 consumer.prefetch(),
-                                ViewValues.withoutNulls(consumer.arguments()))))
+                                ViewValues.withoutNulls(consumer.arguments()),
+                                consumer.timeoutMillis())))
                 .toList();
     }
 

@@ -2,8 +2,10 @@ package io.leveret.node.prometheus;
 
 import io.leveret.model.view.BridgeSummary;
 import io.leveret.node.bridge.BridgePlan;
+import io.leveret.node.bridge.BridgeProgress;
 import io.leveret.node.bridge.Bridges;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.Collections;
 import java.util.List;
 
 /** The shovels, federation links and migration bridges that this node runs. Any thread. */
@@ -19,6 +21,18 @@ record BridgeMetrics(Bridges bridges) {
                         "leveret_cluster_bridges_invalid",
                         "Definitions of bridges that cannot run anywhere",
                         bridges.unplanned().size());
+        List<String> links = bridges.here().stream()
+                .filter(each -> each.plan().label().kind() == BridgePlan.Kind.FEDERATION)
+                .map(each -> each.progress().isDown()
+                        ? "error"
+                        : each.progress().state() == BridgeProgress.State.RUNNING ? "running" : "starting")
+                .toList();
+        out.general()
+                .labelled(List.of("starting", "running", "error"), status -> Labels.of("status", status))
+                .gauge(
+                        "rabbitmq_federation_links",
+                        "Federation links here",
+                        status -> Collections.frequency(links, status));
         List<Bridges.Running> selected = bridges.here().stream()
                 .filter(each -> selection.hasVhost(each.plan().label().vhost().value()))
                 .toList();

@@ -53,6 +53,10 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                 queues.stream().mapToLong(each -> each.abandoned().size()).sum();
         out.gauge("leveret_cluster_nodes", "Nodes of the cluster", image.nodes().size())
                 .gauge("leveret_cluster_nodes_up", "Nodes that the cluster has recorded as up", live)
+                .gauge(
+                        "rabbitmq_unreachable_cluster_peers_count",
+                        "Nodes that the cluster has recorded as down",
+                        image.nodes().size() - live)
                 .gauge("leveret_cluster_queues_leaderless", "Queues that no replica may lead", leaderless)
                 .gauge(
                         "leveret_cluster_replicas_abandoned",

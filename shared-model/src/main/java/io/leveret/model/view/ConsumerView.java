@@ -1,13 +1,17 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer.
  *
  * @param activityStatus {@code up}, {@code single_active}, {@code waiting} or {@code suspected_down}
+ * @param timeoutMillis how long a delivery may stay unsettled; 0 for no limit, and absent from nodes before 0.4.0
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsumerView(
         @JsonProperty("consumer_tag") String tag,
         QueueReference queue,
@@ -17,7 +21,8 @@ public record ConsumerView(
         @JsonProperty("active") boolean isActive,
         @JsonProperty("activity_status") String activityStatus,
         @JsonProperty("prefetch_count") int prefetch,
-        Map<String, Object> arguments) {
+        Map<String, Object> arguments,
+        @JsonProperty("consumer_timeout") @Nullable Long timeoutMillis) {
 
     /** The queue that the consumer consumes from. */
     public record QueueReference(String name, String vhost) {}

@@ -27,13 +27,14 @@ public record DefinitionsView(
         List<ExportedExchange> exchanges,
         List<ExportedBinding> bindings) {
 
-    /** A vhost as exported; tags and the default type only when given. */
+    /** A vhost as exported; the default type only when given. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedVhost(
             String name,
             @Nullable String description,
             @Nullable List<String> tags,
-            @JsonProperty("default_queue_type") @Nullable String defaultQueueType) {}
+            @JsonProperty("default_queue_type") @Nullable String defaultQueueType,
+            VhostView.@Nullable Metadata metadata) {}
 
     /** A queue as exported. */
     @JsonInclude(JsonInclude.Include.NON_NULL)

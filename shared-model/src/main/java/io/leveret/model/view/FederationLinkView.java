@@ -1,7 +1,9 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,4 +40,13 @@ public record FederationLinkView(
         @Nullable String timestamp,
         @JsonProperty("idle") @Nullable Boolean isIdle,
         @JsonProperty("messages_moved") @Nullable Long moved,
-        @JsonProperty("last_moved_at") @Nullable String movedAt) {}
+        @JsonProperty("last_moved_at") @Nullable String movedAt) {
+
+    /** A link has no channel. Telegraf reads its throughput here, so both counters are the moved messages. */
+    @JsonAnyGetter
+    Map<String, Object> localChannel() {
+        return moved == null
+                ? Map.of()
+                : Map.of("local_channel", Map.of("message_stats", Map.of("publish", moved, "confirm", moved)));
+    }
+}

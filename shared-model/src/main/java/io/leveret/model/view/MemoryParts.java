@@ -19,6 +19,8 @@ public final class MemoryParts {
             "stream_queue_replica_reader_procs",
             "stream_queue_coordinator_procs",
             "plugins",
+            "metadata_store",
+            "metadata_store_ets",
             "metrics",
             "mgmt_db",
             "mnesia",
@@ -35,5 +37,20 @@ public final class MemoryParts {
         Map<String, Object> all = new LinkedHashMap<>(measured);
         NOT_APART.forEach(part -> all.putIfAbsent(part, 0));
         return all;
+    }
+
+    /** Each part in percent of their sum, rounded up. */
+    public static Map<String, Object> percentages(Map<String, Object> measured) {
+        Map<String, Double> parts = new LinkedHashMap<>();
+        completed(measured).forEach((part, value) -> {
+            if (value instanceof Number bytes) {
+                parts.put(part, bytes.doubleValue());
+            }
+        });
+        double sum = Math.max(
+                1, parts.values().stream().mapToDouble(Double::doubleValue).sum());
+        Map<String, Object> shares = new LinkedHashMap<>(Map.of("total", 100));
+        parts.forEach((part, bytes) -> shares.put(part, (int) Math.ceil(100 * bytes / sum)));
+        return shares;
     }
 }

@@ -1,8 +1,10 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue.
  *
- * @param type always {@code classic}
+ * @param type {@code classic} or {@code quorum}
  * @param leader the node of the leader, or of the last leader when there is none
  * @param state {@code running}, {@code idle}, {@code flow}, {@code syncing}, {@code down} (no leader that can
  *     serve it) or {@code stopped}
@@ -66,4 +68,26 @@ public record QueueView(
         @JsonProperty("message_stats") @Nullable MessageStats messageStats,
         @JsonProperty("consumer_details") @Nullable List<ConsumerView> consumerDetails,
         @Nullable ReplicationView replication)
-        implements Named {}
+        implements Named {
+
+    /** The fields that only a quorum queue has. They are derived, so an admin also shows them for an older node. */
+    @JsonAnyGetter
+    Map<String, Object> quorumFields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        if (replication == null || !type.equals("quorum")) {
+            return fields;
+        }
+        List<ReplicaView> replicas = replication.replicas();
+        replicas.stream()
+                .filter(each -> each.isRunning() && each.role().equals(ReplicaView.LEADER))
+                .forEach(each -> fields.put("leader", each.node()));
+        fields.put("members", replicas.stream().map(ReplicaView::node).toList());
+        fields.put(
+                "online",
+                replicas.stream()
+                        .filter(ReplicaView::isRunning)
+                        .map(ReplicaView::node)
+                        .toList());
+        return fields;
+    }
+}

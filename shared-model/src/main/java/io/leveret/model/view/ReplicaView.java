@@ -2,6 +2,8 @@ package io.leveret.model.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,15 @@ public record ReplicaView(
 
     public static final String LEADER = "leader";
     public static final String MIRROR = "mirror";
+
+    /** This copy as a row of RabbitMQ's status of a quorum queue, without the positions in a Raft log. */
+    public Map<String, String> asQuorumMember() {
+        Map<String, String> row = new LinkedHashMap<>();
+        row.put("Node Name", node);
+        row.put("Raft State", !isRunning ? "noproc" : role.equals(LEADER) ? LEADER : "follower");
+        row.put("Membership", isInSync ? "voter" : "promotable");
+        return row;
+    }
 
     /** The values of {@link #state()}. */
     public static final class State {

@@ -32,6 +32,10 @@ public record VhostView(
         @JsonProperty("message_stats") @Nullable MessageStats messageStats)
         implements Named {
 
-    /** Repeats the description and the tags, because some clients read them here. */
-    public record Metadata(String description, List<String> tags) {}
+    /** Repeats three fields, because some clients read them here. The type is absent unless it was set. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Metadata(
+            String description,
+            List<String> tags,
+            @JsonProperty("default_queue_type") @Nullable String defaultQueueType) {}
 }

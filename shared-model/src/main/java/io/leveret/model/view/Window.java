@@ -20,6 +20,11 @@ public record Window(int ageSeconds, int everySeconds) {
         }
     }
 
+    /** The number of samples of each figure. */
+    public int samples() {
+        return ageSeconds / everySeconds + 1;
+    }
+
     /** The figures that have windows of their own in the HTTP API. */
     public enum Figures {
         /** Numbers of messages in queues. */

@@ -13,4 +13,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/api", produces = MediaType.APPLICATION_JSON_VALUE)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-public @interface Api {}
+public @interface Api {
+    /** The health checks that take no argument, as a regular expression. */
+    String HEALTH_CHECKS = "alarms|local-alarms|virtual-hosts|node-is-mirror-sync-critical|node-is-quorum-critical";
+}

@@ -338,7 +338,7 @@ final class AmqpChannel implements ChannelContext {
         consumers.writable();
     }
 
-    ChannelStatistics statistics(InetSocketAddress peer) {
+    ChannelStatistics statistics(InetSocketAddress peer, long usualTimeoutMillis) {
         return new ChannelStatistics(
                 name(),
                 context.name(),
@@ -361,6 +361,6 @@ final class AmqpChannel implements ChannelContext {
                 counters.exchanges.snapshot(),
                 publisher.copies(),
                 counters.deliveries(),
-                consumers.statistics());
+                consumers.statistics(usualTimeoutMillis));
     }
 }

@@ -447,7 +447,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
         return all.limit();
     }
 
-    List<ChannelStatistics.Consumer> statistics() {
+    List<ChannelStatistics.Consumer> statistics(long usualTimeoutMillis) {
         List<ChannelStatistics.Consumer> list = new ArrayList<>();
         Consumer<ConsumerSession> add = session -> {
             SubscriptionOptions options = session.options();
@@ -458,7 +458,10 @@ final class ChannelConsumers implements ConsumerSession.Host {
                     session.isNoAck(),
                     options.isExclusive(),
                     options.prefetch(),
-                    options.arguments()));
+                    options.arguments(),
+                    context.vhost()
+                            .consumerTimeoutMillis(session.queue().name())
+                            .orElse(usualTimeoutMillis)));
         };
         consumers.all().forEach(add);
         return list;

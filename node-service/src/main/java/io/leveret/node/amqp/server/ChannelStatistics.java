@@ -87,5 +87,6 @@ public record ChannelStatistics(
             boolean isNoAck,
             boolean isExclusive,
             int prefetch,
-            Map<String, @Nullable Object> arguments) {}
+            Map<String, @Nullable Object> arguments,
+            long timeoutMillis) {}
 }

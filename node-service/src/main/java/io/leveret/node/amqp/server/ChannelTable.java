@@ -160,7 +160,7 @@ final class ChannelTable {
 
     List<ChannelStatistics> statistics(InetSocketAddress peer) {
         return channels.values().stream()
-                .map(channel -> channel.statistics(peer))
+                .map(channel -> channel.statistics(peer, settleTimeoutMillis))
                 .toList();
     }
 }

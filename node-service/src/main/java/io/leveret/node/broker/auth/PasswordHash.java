@@ -1,8 +1,8 @@
 package io.leveret.node.broker.auth;
 
+import io.leveret.model.SaltedHash;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
@@ -20,7 +20,6 @@ public final class PasswordHash {
 
     private static final Map<String, String> DIGESTS =
             Map.of(SHA_256, "SHA-256", "rabbit_password_hashing_sha512", "SHA-512", MD5, "MD5");
-    private static final int SALT_BYTES = 4;
 
     private PasswordHash() {}
 
@@ -34,10 +33,7 @@ public final class PasswordHash {
      * @param salt four random bytes
      */
     public static String of(byte[] password, byte[] salt) {
-        byte[] digest = digest("SHA-256", salt, password);
-        byte[] both = Arrays.copyOf(salt, salt.length + digest.length);
-        System.arraycopy(digest, 0, both, salt.length, digest.length);
-        return Base64.getEncoder().encodeToString(both);
+        return SaltedHash.of(password, salt);
     }
 
     /** As {@link #of(byte[], byte[])}, the password in UTF-8. */
@@ -58,12 +54,12 @@ public final class PasswordHash {
         } catch (IllegalArgumentException e) {
             return false;
         }
-        if (both.length <= SALT_BYTES) {
+        if (both.length <= SaltedHash.SALT_BYTES) {
             return false;
         }
-        byte[] salt = Arrays.copyOf(both, SALT_BYTES);
-        byte[] expected = Arrays.copyOfRange(both, SALT_BYTES, both.length);
-        return MessageDigest.isEqual(expected, digest(digestName, salt, password));
+        byte[] salt = Arrays.copyOf(both, SaltedHash.SALT_BYTES);
+        byte[] expected = Arrays.copyOfRange(both, SaltedHash.SALT_BYTES, both.length);
+        return MessageDigest.isEqual(expected, SaltedHash.digest(digestName, salt, password));
     }
 
     /** Whether a hash in base64 is as long as those of this algorithm are. If not, no password matches it. */
@@ -71,16 +67,6 @@ public final class PasswordHash {
         String name = DIGESTS.get(algorithm);
         return name != null
                 && Base64.getDecoder().decode(hash).length
-                        == SALT_BYTES + digest(name, new byte[0], new byte[0]).length;
-    }
-
-    private static byte[] digest(String name, byte[] salt, byte[] password) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance(name);
-            digest.update(salt);
-            return digest.digest(password);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + name, e);
-        }
+                        == SaltedHash.SALT_BYTES + SaltedHash.digest(name, new byte[0], new byte[0]).length;
     }
 }

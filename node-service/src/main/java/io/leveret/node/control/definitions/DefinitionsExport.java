@@ -7,6 +7,7 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.DefinitionsView.ExportedBinding;
 import io.leveret.model.view.DefinitionsView.ExportedExchange;
@@ -14,6 +15,7 @@ import io.leveret.model.view.DefinitionsView.ExportedQueue;
 import io.leveret.model.view.DefinitionsView.ExportedVhost;
 import io.leveret.model.view.ParameterView;
 import io.leveret.model.view.PolicyView;
+import io.leveret.model.view.VhostView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.control.http.Json;
@@ -55,11 +57,8 @@ public final class DefinitionsExport {
                         .map(user -> UserResource.view(user, image))
                         .toList(),
                 image.vhosts().values().stream()
-                        .map(vhost -> new ExportedVhost(
-                                vhost.name().value(),
-                                vhost.description(),
-                                vhost.tags().isEmpty() ? null : vhost.tags(),
-                                image.vhostSettings(vhost.name()).defaultQueueType()))
+                        .map(vhost -> exported(
+                                vhost, image.vhostSettings(vhost.name()).defaultQueueType()))
                         .toList(),
                 PermissionResource.all(image),
                 PermissionResource.allTopics(image),
@@ -108,6 +107,15 @@ public final class DefinitionsExport {
                             null)));
         }
         return list;
+    }
+
+    private static ExportedVhost exported(VhostDefinition vhost, @Nullable String queueType) {
+        return new ExportedVhost(
+                vhost.name().value(),
+                vhost.description(),
+                vhost.tags(),
+                queueType,
+                new VhostView.Metadata(vhost.description(), vhost.tags(), queueType));
     }
 
     private static ParameterView exported(ParameterDefinition parameter) {

@@ -68,6 +68,17 @@ public final class DefinitionsFile {
         }
     }
 
+    /**
+     * Skips the queues that no client could declare. A restore and a migration keep them, because a server-named queue may
+     * hold messages.
+     */
+    DefinitionsFile withoutReservedQueues() {
+        entries("queues").stream()
+                .filter(each -> each.optional("name").startsWith("amq."))
+                .forEach(each -> each.skip("names with 'amq.' belong to the broker. Rename the queue"));
+        return this;
+    }
+
     List<ImportEntry> entries(String kind) {
         return byKind.getOrDefault(kind, List.of());
     }

@@ -78,8 +78,11 @@ public final class DefinitionsResource {
         if (!file.isObject()) {
             throw ControlRefusal.badRequest("failed_to_parse_json");
         }
-        DefinitionsImport planned =
-                DefinitionsImport.plan(resources.writable(), new DefinitionsFile(only).add("", file), request.user());
+        DefinitionsFile objects = new DefinitionsFile(only).add("", file);
+        DefinitionsImport planned = DefinitionsImport.plan(
+                resources.writable(),
+                request.flag("restore") ? objects : objects.withoutReservedQueues(),
+                request.user());
         boolean isDryRun = request.flag("dry-run");
         boolean isReported = isDryRun || request.flag("report");
         if (planned.isRefused()) {

@@ -33,7 +33,7 @@ public final class StartDefinitions {
 
     private StartDefinitions(Path path, DefinitionsFile objects) {
         this.path = path;
-        this.objects = objects;
+        this.objects = objects.withoutReservedQueues();
     }
 
     /** Reads the file or folder, and changes nothing yet. @throws IOException when it cannot be used; says why */

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The connections, channels and consumers of all nodes. */
@@ -36,17 +37,24 @@ public final class ConnectionResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "connections", request -> Answer.of(connections(Selection.ALL)))
+        routes.add("GET", "connections", request -> Answer.of(sampled(request, this::connections)))
                 .add("GET", "connections/{connection}", this::connection)
                 .add("DELETE", "connections/{connection}", this::close)
                 .add("GET", "connections/{connection}/channels", this::channelsOfConnection)
                 .add("GET", "vhosts/{vhost}/connections", this::connectionsOfVhost)
                 .add("GET", "vhosts/{vhost}/channels", this::channelsOfVhost)
-                .add("GET", "channels", request -> Answer.of(channels(false, Selection.ALL)))
+                .add("GET", "channels", request -> Answer.of(sampled(request, selection -> channels(false, selection))))
                 .add("GET", "channels/{channel}", this::channel)
                 .add("GET", "consumers", request -> Answer.of(consumers()))
                 .add("GET", "consumers/{vhost}", this::consumersOfVhost)
                 .add("DELETE", "node/connections/{connection}", this::closeHere);
+    }
+
+    /** Only the plain list tells whether samples would make it too large. */
+    private static <T> List<T> sampled(ControlRequest request, Function<Selection, List<T>> list) {
+        List<T> plain = list.apply(Selection.ALL);
+        Selection selection = Selection.ALL.withSamples(request, plain.size());
+        return selection.windows().isEmpty() ? plain : list.apply(selection);
     }
 
     private List<ConnectionView> connections(Selection selection) {

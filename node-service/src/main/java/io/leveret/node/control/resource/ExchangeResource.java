@@ -100,7 +100,8 @@ public final class ExchangeResource {
                 .flatMap(vhost -> image.definitions().exchanges(vhost).values().stream())
                 .toList();
         ClusterView.Matchers matchers = new ClusterView.Matchers(image);
-        ExchangeStats exchangeStats = exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL);
+        ExchangeStats exchangeStats =
+                exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL.withSamples(request, exchanges.size()));
         Map<QueueName, Long> delayed = delayed(request, exchanges);
         return Answer.of(exchanges.stream()
                 .map(exchange -> view(exchange, matchers, exchangeStats, delayed, false))

@@ -16,6 +16,7 @@ public final class FeatureResource {
     /** Scripts ask for these. They are always on. */
     private static final List<FeatureView> OF_RABBITMQ = List.of(
             feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
+            feature("detailed_queues_endpoint", "Serve /api/queues/detailed"),
             feature("drop_unroutable_metric", "Count unroutable publishes to be dropped in stats"),
             feature("empty_basic_get_metric", "Count AMQP `basic.get` on empty queues in stats"),
             feature(

@@ -1,6 +1,7 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -193,7 +194,7 @@ public final class HealthResource {
                 // The mirrors that a new policy asks for may not exist yet.
                 .filter(each -> each.replicas().size() > 1
                         || resources.scope().planner().target(image, each).size() > 1)
-                .map(HealthResource::named)
+                .map(each -> named(image, each))
                 .toList();
         return critical.isEmpty()
                 ? ok()
@@ -221,16 +222,26 @@ public final class HealthResource {
             return ok();
         }
         List<Map<String, String>> queues =
-                risk.queues().stream().map(HealthResource::named).toList();
+                risk.queues().stream().map(each -> named(image, each)).toList();
         return failed(
                 Map.of("status", "failed", "reason", risk.reason(), "queues", queues, "lasting", risk.isLasting()));
     }
 
-    private static Map<String, String> named(QueuePlacement placement) {
+    /** Release 0.3.0 called the virtual host {@code vhost}. */
+    private static Map<String, String> named(ClusterImage image, QueuePlacement placement) {
+        String name = placement.queue().value();
+        String vhost = placement.queue().vhost().value();
+        QueueDefinition queue = image.definitions().queue(placement.queue());
         return Map.of(
                 "name",
-                placement.queue().value(),
+                name,
+                "readable_name",
+                "queue '" + name + "' in vhost '" + vhost + "'",
+                "virtual_host",
+                vhost,
                 "vhost",
-                placement.queue().vhost().value());
+                vhost,
+                "type",
+                queue != null && queue.isQuorum() ? "rabbit_quorum_queue" : "classic");
     }
 }

@@ -96,10 +96,11 @@ public final class QueueResource {
             ControlRequest request,
             ClusterView cluster,
             ClusterImage image,
-            Iterable<QueueDefinition> queues,
+            Collection<QueueDefinition> queues,
             Selection selection) {
-        List<NodeReport> reports =
-                request.flag("disable_stats") ? List.of() : cluster.reports(Set.of(Part.QUEUES), selection);
+        List<NodeReport> reports = request.flag("disable_stats")
+                ? List.of()
+                : cluster.reports(Set.of(Part.QUEUES), selection.withSamples(request, queues.size()));
         QueueViews views = new QueueViews(image, reports);
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
                 request.flag("disable_stats") ? Map.of() : SyncProgress.of(cluster, image, selection);

@@ -54,8 +54,18 @@ public final class Resources {
         return scope;
     }
 
-    /** What the request's user may do with queues and exchanges. */
+    /** What the request's user may do in its vhost. A missing vhost is 404, although nobody has permissions in it. */
     UserRights rights(ControlRequest request) {
+        if (request.user() != null
+                && scope().store().image().vhost(request.vhost()) == null
+                && cluster().image().definitions().vhost(request.vhost()) == null) {
+            throw ControlRefusal.noVhost();
+        }
+        return rightsInCluster(request);
+    }
+
+    /** What the request's user may do, also where its vhost does not exist yet. */
+    UserRights rightsInCluster(ControlRequest request) {
         return new UserRights(scope().permissions(), request.user());
     }
 

@@ -51,7 +51,7 @@ public final class StandbyResource {
     }
 
     private Answer follow(ControlRequest request) {
-        resources.rights(request).administer("replication");
+        resources.rightsInCluster(request).administer("replication");
         VhostName vhost = request.vhost();
         List<String> uris = uris(request.required("uris"));
         resources.require(Feature.PASSIVE_CLUSTERS);
@@ -83,7 +83,7 @@ public final class StandbyResource {
 
     /** Answers with the status just before, whose lag tells what may be missing. */
     Answer promote(ControlRequest request) {
-        resources.rights(request).administer("replication");
+        resources.rightsInCluster(request).administer("replication");
         VhostName vhost = request.vhost();
         if (resources.imageWith(vhost).definitions().role(vhost) == Replication.Role.ACTIVE) {
             throw ControlRefusal.badRequest("vhost '" + vhost + "' is already active");
@@ -98,7 +98,7 @@ public final class StandbyResource {
     }
 
     private Answer switchOver(ControlRequest request) {
-        resources.rights(request).administer("replication");
+        resources.rightsInCluster(request).administer("replication");
         VhostName vhost = request.vhost();
         List<String> back = uris(request.json().path("uris"));
         ClusterImage image = resources.imageWith(vhost);

@@ -69,7 +69,10 @@ public final class VhostResource {
     private Answer all(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        List<NodeReport> reports = reports(request, cluster, Selection.ALL);
+        List<NodeReport> reports = reports(
+                request,
+                cluster,
+                Selection.ALL.withSamples(request, image.placements().size()));
         return Answer.of(image.definitions().vhosts().values().stream()
                 .map(vhost -> view(vhost, image, reports))
                 .toList());
@@ -113,7 +116,7 @@ public final class VhostResource {
                 vhost.description(),
                 vhost.tags(),
                 Objects.requireNonNullElse(settings.defaultQueueType(), "undefined"),
-                new VhostView.Metadata(vhost.description(), vhost.tags()),
+                new VhostView.Metadata(vhost.description(), vhost.tags(), settings.defaultQueueType()),
                 settings.isTraced(),
                 state,
                 totals == null ? null : totals.messages(),
@@ -193,11 +196,11 @@ public final class VhostResource {
         return !type.isEmpty() && !type.equals("undefined");
     }
 
-    /** The default type from a request or a definitions file; null for classic queues. */
+    /** The default type from a request or a definitions file; null if it names none. */
     public static @Nullable String queueType(String type) {
         return switch (type) {
-            case "quorum" -> type;
-            case "", "undefined", "classic" -> null;
+            case "classic", "quorum" -> type;
+            case "", "undefined" -> null;
             default ->
                 throw ControlRefusal.badRequest("the default queue type must be classic or quorum, and is " + type);
         };

@@ -73,6 +73,17 @@ public final class ClusterView {
             this(vhost, queue, Map.of());
         }
 
+        /** Each sample repeats about twelve figures, so this many make an answer of some 25 MB. */
+        private static final int LISTED_SAMPLES_MAX = 50_000;
+
+        /** For a list: as {@link #withSamples(ControlRequest)}, but without the windows that would make it too large. */
+        public Selection withSamples(ControlRequest request, int objects) {
+            Map<Window.Figures, Window> fitting =
+                    new HashMap<>(withSamples(request).windows());
+            fitting.values().removeIf(window -> (long) objects * window.samples() > LISTED_SAMPLES_MAX);
+            return new Selection(vhost, queue, fitting);
+        }
+
         /** The same queues, with the earlier values that the query asks for. */
         public Selection withSamples(ControlRequest request) {
             Map<Window.Figures, Window> wanted = new EnumMap<>(Window.Figures.class);

@@ -43,6 +43,7 @@ public final class Consumers {
                 isActive,
                 isActive ? "single_active" : isSingle ? "waiting" : "up",
                 view.prefetch(),
-                view.arguments());
+                view.arguments(),
+                view.timeoutMillis());
     }
 }

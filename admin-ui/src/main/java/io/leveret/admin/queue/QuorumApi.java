@@ -1,0 +1,52 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.model.view.QueueView;
+import io.leveret.model.view.ReplicaView;
+import io.leveret.model.view.ReplicationView;
+import java.util.Map;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+
+/** /api/queues/quorum: the members of quorum queues. */
+@Api
+class QuorumApi {
+    private final BrokerQueries queries;
+
+    QuorumApi(BrokerQueries queries) {
+        this.queries = queries;
+    }
+
+    @GetMapping("/queues/quorum/{vhost}/{name}/status")
+    ResponseEntity<Object> status(@PathVariable String vhost, @PathVariable String name) {
+        QueueView queue =
+                ApiProblem.found(queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
+        ReplicationView replication = queue.replication();
+        if (replication == null || !queue.type().equals("quorum")) {
+            return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));
+        }
+        return ResponseEntity.ok(
+                replication.replicas().stream().map(ReplicaView::asQuorumMember).toList());
+    }
+
+    /** Refuses with 400, because clients take a 404 for "there is nothing to do". */
+    @PostMapping({"/queues/quorum/{vhost}/{name}/replicas/add", "/queues/quorum/replicas/on/{node}/grow"})
+    void add() {
+        throw placedByCluster();
+    }
+
+    @DeleteMapping({"/queues/quorum/{vhost}/{name}/replicas/delete", "/queues/quorum/replicas/on/{node}/shrink"})
+    void delete() {
+        throw placedByCluster();
+    }
+
+    private static ApiProblem placedByCluster() {
+        return ApiProblem.badRequest(
+                "the cluster places the members of a quorum queue itself. To empty a node, run forget_cluster_node; to move its leaders, drain it");
+    }
+}
