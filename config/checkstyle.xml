@@ -8,7 +8,8 @@
   </module>
   
   <module name="RegexpSingleline">
-    <property name="format" value="(?i)(\bmaster\b(?!-locator)|slave)(?!_)"/>
+    <!-- Scripts read RabbitMQ's sentence "replica (master)" from a health check. -->
+    <property name="format" value="(?i)((?&lt;!replica \()\bmaster\b(?!-locator)|slave)(?!_)"/>
     <property name="message" value="use the words leader and mirror"/>
   </module>
   <module name="RegexpMultiline">

@@ -30,8 +30,6 @@ import java.util.Map;
  */
 public final class LeveretCtl {
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
-    private static final String BOLD = "\u001b[1m";
-    private static final String PLAIN = "\u001b[0m";
 
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -90,13 +88,13 @@ public final class LeveretCtl {
                     && verb.options().stream().noneMatch(own -> own.name().equals("dry-run"))) {
                 call.say("Dry run: '" + name + "' was not run.");
             } else {
-                verb.action().run(call);
+                verb.run(call);
             }
             return 0;
         } catch (UsageFailure e) {
             err.println(String.valueOf(e.getMessage()).replace("%s", program));
             err.println("Arguments given:\n\t" + String.join(" ", arguments));
-            err.println("\n" + BOLD + "Usage" + PLAIN + "\n\n" + verb.usageLine(program));
+            err.println("\nUsage\n\n" + verb.usageLine(program));
             return e.status();
         } catch (CtlFailure e) {
             err.println(ControlCharacters.inOutput(String.valueOf(e.getMessage())));

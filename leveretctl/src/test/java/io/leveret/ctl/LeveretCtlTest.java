@@ -12,11 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the errors that all commands have in common. */
 class LeveretCtlTest extends CtlTest {
-    private static final String BOLD_USAGE = "\u001b[1mUsage\u001b[0m";
-
     @Test
     void errorsInTheCommandLineShowTheUsage() {
-        String usage = "\n" + BOLD_USAGE + "\n\nrabbitmqctl [--node <node>] [--longnames] [--quiet] set_policy"
+        String usage = "\nUsage\n\nrabbitmqctl [--node <node>] [--longnames] [--quiet] set_policy"
                 + " [--vhost <vhost>] [--priority <priority>] [--apply-to <apply-to>] [--dry-run] <name> <pattern> <definition>\n";
         assertThat(run("-n", "rabbit1@localhost", "set_policy", "bad", "^x"))
                 .isEqualTo(new Run(

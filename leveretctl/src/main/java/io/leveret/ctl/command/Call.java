@@ -1,6 +1,7 @@
 package io.leveret.ctl.command;
 
 import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.NodeAddress;
 import io.leveret.ctl.client.UsageFailure;
 import java.io.PrintStream;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A command with its arguments and options.
@@ -25,6 +27,10 @@ public record Call(
         PrintStream out,
         Map<String, String> environment) {
     private static final String DEFAULT_VHOST = "/";
+
+    Call printingTo(PrintStream other) {
+        return new Call(program, arguments, options, client, other, environment);
+    }
 
     public String argument(int index) {
         return arguments.get(index);
@@ -101,5 +107,17 @@ public record Call(
     /** Prints a line of the result. */
     public void print(String line) {
         out.println(ControlCharacters.inOutput(line));
+    }
+
+    /** Prints the sentence; in JSON as the member {@code message}. */
+    public void tell(String sentence) {
+        tell(sentence, Texts.NODES.objectNode().put("message", sentence));
+    }
+
+    /** The failure of a health check: the text, or in JSON the findings. */
+    public CtlFailure failedCheck(String text, ObjectNode findings) {
+        return new CtlFailure(
+                CtlFailure.UNAVAILABLE,
+                isJson() ? ControlClient.JSON.writeValueAsString(findings.put("result", "error")) : text);
     }
 }

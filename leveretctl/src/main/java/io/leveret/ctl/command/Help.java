@@ -7,8 +7,6 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** The help texts. */
 public final class Help {
-    private static final String BOLD = "\u001b[1m";
-    private static final String PLAIN = "\u001b[0m";
     private static final int NAME_WIDTH = 29;
     private static final int OPTION_WIDTH_MAX = 40;
     private static final int WIDTH = 120;
@@ -17,7 +15,7 @@ public final class Help {
 
     /** The usage of the program and the list of commands. */
     public static String overview(String program, List<Verb> all) {
-        return "\n" + BOLD + "Usage" + PLAIN + "\n\n" + program
+        return "\nUsage\n\n" + program
                 + " [--node <node>] [--timeout <timeout>] [--longnames] [--quiet] <command> [<command options>]\n\n"
                 + "Available commands:\n" + commands(all) + "\nUse '" + program
                 + " help <command>' to learn more about a specific command\n";
@@ -30,11 +28,7 @@ public final class Help {
         for (Verb verb : all) {
             if (verb.group() != group) {
                 group = verb.group();
-                text.append('\n')
-                        .append(BOLD)
-                        .append(group.heading())
-                        .append(PLAIN)
-                        .append(":\n\n");
+                text.append('\n').append(group.heading()).append(":\n\n");
             }
             text.append(String.format("   %-" + NAME_WIDTH + "s %s%n", verb.name(), verb.summary()));
         }
@@ -54,7 +48,7 @@ public final class Help {
     }
 
     private static String section(String heading, String text) {
-        return text.isEmpty() ? "" : "\n" + BOLD + heading + PLAIN + "\n\n" + text;
+        return text.isEmpty() ? "" : "\n" + heading + "\n\n" + text;
     }
 
     private static String table(List<Option> options) {

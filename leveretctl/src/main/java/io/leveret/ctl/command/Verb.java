@@ -1,5 +1,9 @@
 package io.leveret.ctl.command;
 
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -70,5 +74,33 @@ public record Verb(String name, Group group, String summary, Arguments arguments
                 .flatMap(part -> part)
                 .collect(Collectors.joining(" "))
                 .strip();
+    }
+
+    /** Runs the command. In JSON, one that has nothing to say still prints its success, unless it follows a stream. */
+    public void run(Call call) {
+        if (!call.isJson() || options.stream().anyMatch(each -> each.name().equals("duration"))) {
+            action.run(call);
+            return;
+        }
+        NotedOutput noted = new NotedOutput(call.out());
+        action.run(call.printingTo(new PrintStream(noted, false, StandardCharsets.UTF_8)));
+        if (!noted.isUsed) {
+            call.print(Texts.NODES.objectNode().put("node", call.node()).put("result", "ok"));
+        }
+    }
+
+    /** Notes whether anything was written. */
+    private static final class NotedOutput extends FilterOutputStream {
+        private boolean isUsed;
+
+        NotedOutput(PrintStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            isUsed = true;
+            out.write(bytes, offset, length);
+        }
     }
 }

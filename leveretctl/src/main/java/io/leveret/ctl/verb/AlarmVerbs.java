@@ -1,12 +1,12 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that list resource alarms, or fail while one is in effect. */
@@ -36,7 +36,7 @@ final class AlarmVerbs {
         JsonNode alarms = HealthVerbs.check(call, "alarms").body().path("alarms");
         call.say("Asking node " + call.node() + " to report any known resource alarms ...");
         if (call.isJson()) {
-            ObjectNode object = HealthVerbs.result(call);
+            ObjectNode object = alarms.isEmpty() ? HealthVerbs.result(call) : findings(call, alarms);
             object.set("alarms", alarms.isArray() ? alarms : Texts.NODES.arrayNode());
             call.print(object);
         } else if (alarms.isEmpty()) {
@@ -53,11 +53,24 @@ final class AlarmVerbs {
         call.say("Asking node " + call.node() + " to report any local resource alarms ...");
         if (!alarms.isEmpty()) {
             String text = String.join("\n", sentences(alarms));
-            throw isEverywhere
-                    ? new CtlFailure(CtlFailure.UNAVAILABLE, text)
-                    : CtlFailure.error(CtlFailure.UNAVAILABLE, text);
+            throw call.failedCheck(isEverywhere ? text : "Error:\n" + text, findings(call, alarms));
         }
         call.tell(noAlarms(call, isEverywhere), HealthVerbs.result(call));
+    }
+
+    /** {@code global} has the alarms of other nodes. */
+    private static ObjectNode findings(Call call, JsonNode alarms) {
+        ObjectNode findings = HealthVerbs.result(call).put("message", "Node " + call.node() + " reported alarms");
+        ArrayNode local = findings.putArray("local");
+        ArrayNode global = findings.putArray("global");
+        alarms.forEach(each ->
+                (each.path("node").asString("").equals(call.node()) ? local : global).add(AlarmLines.sentence(each)));
+        return findings;
+    }
+
+    /** A line for each alarm in the cluster. */
+    static List<String> inEffect(Call call) {
+        return sentences(HealthVerbs.check(call, "alarms").body().path("alarms"));
     }
 
     private static List<String> sentences(JsonNode alarms) {

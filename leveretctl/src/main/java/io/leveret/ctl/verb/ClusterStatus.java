@@ -123,7 +123,11 @@ final class ClusterStatus {
     private void text(String state) {
         call.say("Cluster status of node " + call.node() + " ...");
         NodeStatus.warnIfPaused(call, state);
-        section("Basics", "Cluster name: " + overview.path("cluster_name").asString(""));
+        section(
+                "Basics",
+                "Cluster name: " + overview.path("cluster_name").asString("")
+                        + "\nTotal CPU cores available cluster-wide: "
+                        + cores().values().stream().mapToInt(JsonNode::asInt).sum());
         section(
                 "Disk Nodes",
                 list(nodes, node -> true).stream().map(ClusterStatus::name).collect(lines()));
@@ -134,6 +138,11 @@ final class ClusterStatus {
                         .map(node -> name(node) + ": RabbitMQ "
                                 + overview.path("rabbitmq_version").asString("") + " on "
                                 + runtime(node))
+                        .collect(lines()));
+        section(
+                "CPU Cores",
+                cores().properties().stream()
+                        .map(node -> "Node: " + node.getKey() + ", available CPU cores: " + node.getValue())
                         .collect(lines()));
         section(
                 "Maintenance status",
@@ -149,9 +158,16 @@ final class ClusterStatus {
                                 + ListenerLines.text("interface", listener))
                         .collect(lines()));
         section("Members", memberLines(members));
-        call.print("\u001b[1mFeature flags\u001b[0m\n");
+        call.print("Feature flags\n");
         features.forEach(flag -> call.print(
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
+    }
+
+    /** The number of processors of each node that has answered. */
+    private ObjectNode cores() {
+        ObjectNode cores = Texts.NODES.objectNode();
+        list(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
+        return cores;
     }
 
     private String runtime(JsonNode node) {
@@ -176,7 +192,7 @@ final class ClusterStatus {
     }
 
     private void section(String heading, String text) {
-        call.print("\u001b[1m" + heading + "\u001b[0m\n\n" + text + "\n");
+        call.print(heading + "\n\n" + text + "\n");
     }
 
     private ObjectNode json() {
@@ -188,6 +204,7 @@ final class ClusterStatus {
                 Texts.of(list(nodes, node -> true).stream()
                         .map(ClusterStatus::name)
                         .toList()));
+        json.set("cpu_cores", cores());
         json.set("feature_flags", features);
         ObjectNode listeners = Texts.NODES.objectNode();
         ObjectNode maintenance = Texts.NODES.objectNode();

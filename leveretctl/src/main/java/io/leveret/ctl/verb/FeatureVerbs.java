@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
@@ -24,7 +25,23 @@ final class FeatureVerbs {
                                 Group.FEATURE_FLAGS,
                                 "Enables a feature flag, or names the nodes that are too old for it",
                                 FeatureVerbs::enable)
-                        .withArguments("<all | feature_flag>"),
+                        .withArguments("<all | feature_flag>")
+                        .withOptions(Option.ignored("--experimental", "")),
+                Verb.of(
+                                "list_deprecated_features",
+                                Group.FEATURE_FLAGS,
+                                "Lists deprecated features: there are none",
+                                FeatureVerbs::listDeprecated)
+                        .withColumns(List.of("name", "deprecation_phase", "provided_by", "desc", "doc_url"))
+                        .withOptions(Option.flag("--used", "Lists only those in use")),
+                Verb.of(
+                        "check_if_any_deprecated_features_are_used",
+                        Group.MONITORING,
+                        "Always passes: Leveret deprecates nothing",
+                        call -> HealthVerbs.passed(
+                                call,
+                                "Checking if any deprecated features are used ...",
+                                "Cluster reported no deprecated features in use")),
                 Verb.of("list_feature_flags", Group.FEATURE_FLAGS, "Lists feature flags", FeatureVerbs::list)
                         .withColumns(COLUMNS));
     }
@@ -34,6 +51,12 @@ final class FeatureVerbs {
         JsonNode flags = call.client().get("/feature-flags");
         call.say("Listing feature flags ...");
         listing.addAll(flags).printStream();
+    }
+
+    private static void listDeprecated(Call call) {
+        call.client().get("/node");
+        call.say("Listing deprecated features" + (call.has("used") ? " in use" : "") + " ...");
+        new Listing(call, List.of()).printStream();
     }
 
     private static void enable(Call call) {

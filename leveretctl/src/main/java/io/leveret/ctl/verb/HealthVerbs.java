@@ -11,7 +11,6 @@ import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -19,7 +18,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Health checks for monitoring, and commands that show a node's ports and memory. */
 final class HealthVerbs {
-    private static final double GIGABYTE = 1e9;
 
     private HealthVerbs() {}
 
@@ -64,10 +62,11 @@ final class HealthVerbs {
                 Verb.of("is_running", Group.MONITORING, "Checks whether the broker is running", HealthVerbs::isRunning),
                 Verb.of("listeners", Group.MONITORING, "Lists the listeners of the node", HealthVerbs::listeners),
                 Verb.of(
-                        "memory_breakdown",
-                        Group.MONITORING,
-                        "Displays the node's memory use by category",
-                        HealthVerbs::memory),
+                                "memory_breakdown",
+                                Group.MONITORING,
+                                "Displays the node's memory use by category",
+                                HealthVerbs::memory)
+                        .withOptions(MemoryUnit.OPTION),
                 Verb.of(
                         "server_version",
                         Group.MONITORING,
@@ -79,7 +78,7 @@ final class HealthVerbs {
         return Texts.NODES.objectNode().put("result", "ok").put("node", call.node());
     }
 
-    private static void passed(Call call, String doing, String sentence) {
+    static void passed(Call call, String doing, String sentence) {
         call.client().get("/node");
         call.say(doing);
         call.tell(sentence, Texts.NODES.objectNode().put("result", "ok"));
@@ -103,17 +102,22 @@ final class HealthVerbs {
                     Texts.NODES.objectNode().put("result", "ok"));
             return;
         }
-        throw CtlFailure.error(
-                CtlFailure.UNAVAILABLE,
-                "Node " + call.node() + " reported local classic mirrored queues without online synchronised mirrors:"
-                        + queueLines(answer));
+        throw critical(
+                call,
+                answer,
+                "local classic mirrored queues without online synchronised mirrors",
+                "would lose its only synchronised replica (master) if node " + call.node() + " is stopped");
     }
 
     private static void checkQuorum(Call call) {
         Answer answer = check(call, "node-is-quorum-critical");
-        call.say("Checking if node " + call.node() + " is critical for quorum of any quorum queues ...");
+        call.say("Checking if node " + call.node() + " is critical for quorum of any queues/streams ...");
         if (!answer.isOk()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, finding(answer));
+            throw critical(
+                    call,
+                    answer,
+                    "local queues with minimum online quorum",
+                    "will become unavailable if node " + call.node() + " stops");
         }
         call.tell(
                 "Node " + call.node() + " reported no quorum queues with minimum quorum",
@@ -122,14 +126,32 @@ final class HealthVerbs {
 
     /** Why a check has failed, and for which queues. */
     static String finding(Answer answer) {
-        return answer.reason() + "." + queueLines(answer);
+        return answer.reason() + "."
+                + answer.body().path("queues").values().stream()
+                        .map(queue -> "\n" + readable(queue))
+                        .collect(Collectors.joining());
     }
 
-    private static String queueLines(Answer answer) {
-        return answer.body().path("queues").values().stream()
-                .map(queue -> "\n" + queue.path("name").asString("") + " in virtual host '"
-                        + queue.path("vhost").asString("") + "'")
-                .collect(Collectors.joining());
+    /** A line for each queue. Without queues, the cluster itself is at risk. */
+    private static CtlFailure critical(Call call, Answer answer, String finding, String consequence) {
+        JsonNode queues = answer.body().path("queues");
+        ObjectNode findings = Texts.NODES.objectNode();
+        findings.put("message", queues.isEmpty() ? answer.reason() : "Node " + call.node() + " reported " + finding)
+                .putArray("queues")
+                .addAll(queues.values());
+        return call.failedCheck(
+                queues.isEmpty()
+                        ? "Error:\n" + finding(answer)
+                        : queues.values().stream()
+                                .map(queue -> readable(queue) + " " + consequence)
+                                .collect(Collectors.joining("\n")),
+                findings);
+    }
+
+    /** Nodes before 0.4.0 give no {@code readable_name}. */
+    static String readable(JsonNode queue) {
+        return "queue '" + queue.path("name").asString("") + "' in vhost '"
+                + queue.path("vhost").asString("") + "'";
     }
 
     // ---- ports
@@ -158,11 +180,11 @@ final class HealthVerbs {
         Answer answer = check(call, "port-listener", port);
         call.say("Asking node " + call.node() + " if there's an active listener on port " + port + " ...");
         if (!answer.isOk()) {
-            throw new CtlFailure(
-                    CtlFailure.UNAVAILABLE,
+            throw call.failedCheck(
                     "No listener for port " + port + " is active on node " + call.node()
                             + ". Found listeners that use the following ports: "
-                            + words(answer.body().path("ports")));
+                            + words(answer.body().path("ports")),
+                    result(call).put("missing", port).set("ports", answer.body().path("ports")));
         }
         call.tell(
                 "A listener for port " + port + " is running on node " + call.node() + ".",
@@ -174,11 +196,13 @@ final class HealthVerbs {
         Answer answer = check(call, "protocol-listener", protocol);
         call.say("Asking node " + call.node() + " if there's an active listener for protocol " + protocol + " ...");
         if (!answer.isOk()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "No listener for protocol " + protocol + " is active on node " + call.node()
+            throw call.failedCheck(
+                    "Error:\nNo listener for protocol " + protocol + " is active on node " + call.node()
                             + ". Found listeners for the following protocols: "
-                            + words(answer.body().path("protocols")));
+                            + words(answer.body().path("protocols")),
+                    result(call)
+                            .put("missing", protocol)
+                            .set("protocols", answer.body().path("protocols")));
         }
         call.tell(
                 "A listener for protocol " + protocol + " is running on node " + call.node() + ".",
@@ -239,7 +263,8 @@ final class HealthVerbs {
     private static void version(Call call) {
         JsonNode overview = call.client().get("/overview");
         call.say("Asking node " + call.node() + " for its RabbitMQ version...");
-        call.print(overview.path("rabbitmq_version").asString(""));
+        String version = overview.path("rabbitmq_version").asString("");
+        call.tell(version, result(call).put("value", version));
     }
 
     private static void memory(Call call) {
@@ -259,7 +284,7 @@ final class HealthVerbs {
             double percent = Math.round(bytes / total * 10_000) / 100.0;
             object.putObject(part.getKey()).put("bytes", bytes).put("percentage", percent);
             if (!call.isJson()) {
-                call.print(String.format(Locale.ROOT, "%s: %.4f gb (%s%%)", part.getKey(), bytes / GIGABYTE, percent));
+                call.print(part.getKey() + ": " + MemoryUnit.of(call).format(part.getValue()) + " (" + percent + "%)");
             }
         }
         if (call.isJson()) {

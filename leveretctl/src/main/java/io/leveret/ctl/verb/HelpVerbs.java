@@ -6,8 +6,11 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Help;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.RabbitMq;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Commands about the CLI itself. They need no node. */
 final class HelpVerbs {
@@ -44,9 +47,13 @@ final class HelpVerbs {
         call.print(Help.of(verb, call.program()));
     }
 
+    /** Scripts compare the version of rabbitmqctl with 3.x. */
     private static void version(Call call) {
-        String version = HelpVerbs.class.getPackage().getImplementationVersion();
-        call.print(version == null ? "unknown" : version);
+        String own = Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");
+        String version = call.program().startsWith("rabbitmq") ? RabbitMq.VERSION : own;
+        ObjectNode json = HealthVerbs.result(call);
+        json.putObject("value").put("version", version).put("product_version", own);
+        call.tell(version, json);
     }
 
     private static void autocomplete(Call call, List<Verb> verbs) {

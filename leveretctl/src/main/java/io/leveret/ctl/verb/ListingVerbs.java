@@ -53,6 +53,7 @@ public final class ListingVerbs {
             "messages_ready_ram",
             "messages_unacknowledged",
             "messages_unacknowledged_ram",
+            "mirror_pids",
             "name",
             "online",
             "owner_pid",
@@ -61,6 +62,7 @@ public final class ListingVerbs {
             "single_active_consumer_tag",
             "slave_pids",
             "state",
+            "synchronised_mirror_pids",
             "synchronised_slave_pids",
             "type",
             "operator_policy",
@@ -253,8 +255,9 @@ public final class ListingVerbs {
         String leader = queue.path("node").asString("");
         return switch (column) {
             case "pid" -> Texts.of(leader.isEmpty() ? "" : Pids.ofQueue(queue, leader));
-            case "slave_pids" -> pids(queue, queue.path("slave_nodes"));
-            case "synchronised_slave_pids" -> pids(queue, queue.path("synchronised_slave_nodes"));
+            case "slave_pids", "mirror_pids" -> pids(queue, queue.path("slave_nodes"));
+            case "synchronised_slave_pids", "synchronised_mirror_pids" ->
+                pids(queue, queue.path("synchronised_slave_nodes"));
             case "owner_pid" ->
                 queue.has("owner_pid_details")
                         ? Texts.of(Pids.ofChannel(

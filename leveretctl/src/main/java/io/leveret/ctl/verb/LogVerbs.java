@@ -64,7 +64,14 @@ public final class LogVerbs {
     private static void location(Call call) {
         String place = call.client().get("/node/runtime").path("log").asString("");
         call.say("Log file location(s) on node " + call.node() + " ...");
-        call.tell(place, Texts.NODES.objectNode().put("result", "ok").put("value", place));
+        call.tell(
+                place,
+                Texts.NODES
+                        .objectNode()
+                        .put("result", "ok")
+                        .put("value", place)
+                        .put("node_name", call.node())
+                        .set("paths", Texts.of(List.of(place))));
     }
 
     private static void tail(Call call) {

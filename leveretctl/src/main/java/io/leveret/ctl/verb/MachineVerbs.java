@@ -3,6 +3,7 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.client.ClusterSecret;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.control.ControlSignature;
@@ -31,15 +32,17 @@ final class MachineVerbs {
                         "Lists the node's Leveret and RabbitMQ environment variables, without secrets",
                         MachineVerbs::variables),
                 Verb.of(
-                        "list_network_interfaces",
-                        Group.RUNTIME,
-                        "Lists the network interfaces of the node",
-                        MachineVerbs::interfaces),
+                                "list_network_interfaces",
+                                Group.RUNTIME,
+                                "Lists the network interfaces of the node",
+                                MachineVerbs::interfaces)
+                        .withOptions(Option.ignored("--offline", "")),
                 Verb.of(
-                        "resolver_info",
-                        Group.RUNTIME,
-                        "Shows how the node resolves host names",
-                        MachineVerbs::resolver),
+                                "resolver_info",
+                                Group.RUNTIME,
+                                "Shows how the node resolves host names",
+                                MachineVerbs::resolver)
+                        .withOptions(Option.ignored("--offline", "")),
                 Verb.of(
                         "erlang_cookie_sources",
                         Group.RUNTIME,
@@ -69,8 +72,7 @@ final class MachineVerbs {
         call.say("Asking node " + call.node() + " to report its network interfaces ...");
         call.tell(
                 all.properties().stream()
-                        .map(each ->
-                                "\u001b[1mInterface " + each.getKey() + "\u001b[0m\n\n" + lines(each.getValue(), ": "))
+                        .map(each -> "Interface " + each.getKey() + "\n\n" + lines(each.getValue(), ": "))
                         .collect(Collectors.joining("\n\n")),
                 all);
     }

@@ -4,13 +4,11 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.model.PercentEncoding;
-import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The command status. */
 final class NodeStatus {
-    private static final double GIGA = 1_000_000_000.0;
 
     private NodeStatus() {}
 
@@ -19,9 +17,10 @@ final class NodeStatus {
         JsonNode node = client.get(PercentEncoding.path("nodes", call.node()));
         JsonNode overview = client.get("/overview");
         JsonNode nodes = client.get("/nodes");
+        int vhosts = client.get("/vhosts?disable_stats=true").size();
         String state = client.state();
         if (call.isJson()) {
-            ObjectNode json = json(call, node, overview).put("state", state);
+            ObjectNode json = json(call, node, overview, vhosts).put("state", state);
             json.set("alarms", AlarmLines.json(nodes));
             call.print(json);
             return;
@@ -30,7 +29,7 @@ final class NodeStatus {
         warnIfPaused(call, state);
         runtime(call, node, overview);
         storage(call, node, nodes);
-        totals(call, overview, client.get("/vhosts?disable_stats=true").size());
+        totals(call, overview, vhosts);
     }
 
     /** Comes first, because the other lines of a paused node look as usual. */
@@ -61,24 +60,30 @@ final class NodeStatus {
     }
 
     private static void storage(Call call, JsonNode node, JsonNode nodes) {
+        MemoryUnit unit = MemoryUnit.of(call);
+        call.print("\n" + heading("Plugins"));
+        call.print("Enabled plugins:\n");
+        node.path("enabled_plugins").forEach(each -> call.print(" * " + each.asString("")));
         call.print("\n" + heading("Data directory"));
         call.print("Node data directory: " + node.path("db_dir").asString(""));
+        call.print("\n" + heading("Config files"));
+        node.path("config_files").forEach(each -> call.print(" * " + each.asString("")));
         call.print("\n" + heading("Log file(s)"));
         node.path("log_files").forEach(each -> call.print(" * " + each.asString("")));
         call.print("\n" + heading("Alarms"));
         call.print(AlarmLines.text(nodes));
         call.print("\n" + heading("Memory"));
-        call.print("Total memory used: " + gigabytes(node.path("mem_used")) + " gb");
+        call.print("Total memory used: " + unit.format(node.path("mem_used")));
         call.print(
                 "Calculation strategy: " + node.path("mem_calculation_strategy").asString("rss"));
-        call.print("Memory high watermark setting: computed to: " + gigabytes(node.path("mem_limit")) + " gb");
+        call.print("Memory high watermark setting: computed to: " + unit.format(node.path("mem_limit")));
         call.print("\n" + heading("File Descriptors"));
         call.print("Total: " + Texts.plain(node.path("fd_used")) + ", limit: " + Texts.plain(node.path("fd_total")));
         call.print("Sockets: " + Texts.plain(node.path("sockets_used")) + ", limit: "
                 + Texts.plain(node.path("sockets_total")));
         call.print("\n" + heading("Free Disk Space"));
-        call.print("Low free disk space watermark: " + gigabytes(node.path("disk_free_limit")) + " gb");
-        call.print("Free disk space: " + gigabytes(node.path("disk_free")) + " gb");
+        call.print("Low free disk space watermark: " + unit.format(node.path("disk_free_limit")));
+        call.print("Free disk space: " + unit.format(node.path("disk_free")));
     }
 
     private static void totals(Call call, JsonNode overview, int vhosts) {
@@ -96,14 +101,10 @@ final class NodeStatus {
     }
 
     private static String heading(String words) {
-        return "\u001b[1m" + words + "\u001b[0m\n";
+        return words + "\n";
     }
 
-    private static String gigabytes(JsonNode bytes) {
-        return String.format(Locale.ROOT, "%.4f", bytes.asDouble(0) / GIGA);
-    }
-
-    private static ObjectNode json(Call call, JsonNode node, JsonNode overview) {
+    private static ObjectNode json(Call call, JsonNode node, JsonNode overview, int vhosts) {
         ObjectNode json = Texts.NODES.objectNode();
         json.put("data_directory", node.path("db_dir").asString(""));
         json.set("disk_free", node.path("disk_free"));
@@ -121,13 +122,32 @@ final class NodeStatus {
         json.put("product_name", "Leveret");
         json.put("product_version", node.path("version").asString(""));
         json.put("rabbitmq_version", overview.path("rabbitmq_version").asString(""));
-        json.set(
-                "totals",
-                Texts.NODES
-                        .objectNode()
-                        .set("connection_count", overview.path("object_totals").path("connections")));
+        copy(
+                overview.path("object_totals"),
+                json.putObject("totals").put("virtual_host_count", vhosts),
+                "connection_count=connections queue_count=queues");
+        copy(
+                node,
+                json,
+                "active_plugins=enabled_plugins config_files log_files memory run_queue vm_memory_calculation_strategy=mem_calculation_strategy");
+        copy(node, json.putObject("processes"), "used=proc_used limit=proc_total");
+        copy(
+                node,
+                json.putObject("file_descriptors"),
+                "total_used=fd_used total_limit=fd_total sockets_used sockets_limit=sockets_total");
         json.put("uptime", node.path("uptime").asLong(0) / 1000);
         json.set("vm_memory_high_watermark_limit", node.path("mem_limit"));
         return json;
+    }
+
+    /** Copies the fields that are known. @param fields such as {@code limit=proc_total}, with spaces between them */
+    private static void copy(JsonNode from, ObjectNode to, String fields) {
+        for (String field : fields.split(" ")) {
+            String[] names = field.split("=", -1);
+            JsonNode value = from.get(names[names.length - 1]);
+            if (value != null) {
+                to.set(names[0], value);
+            }
+        }
     }
 }

@@ -9,7 +9,6 @@ import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
-import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import java.util.List;
@@ -29,7 +28,7 @@ final class NodeVerbs {
                         "Checks that the node process is up and that the CLI tool can authenticate",
                         NodeVerbs::ping),
                 Verb.of("status", Group.MONITORING, "Displays status of a node", NodeStatus::print)
-                        .withOptions(Option.ignored("--unit", "<unit>")),
+                        .withOptions(MemoryUnit.OPTION),
                 Verb.of("await_startup", Group.NODES, "Waits for the node to start", NodeVerbs::awaitStartup),
                 Verb.of(
                         "start_app",
@@ -82,7 +81,7 @@ final class NodeVerbs {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE, "Failed to connect and authenticate to " + call.node() + " in 60000 ms");
         }
-        call.print("Ping succeeded");
+        call.tell("Ping succeeded");
     }
 
     private static void application(Call call, String action, String sentence) {

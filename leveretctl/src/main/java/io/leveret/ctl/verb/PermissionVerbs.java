@@ -13,6 +13,8 @@ import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for permissions and topic permissions. */
@@ -28,21 +30,11 @@ final class PermissionVerbs {
     private PermissionVerbs() {}
 
     static List<Verb> all() {
+        return Stream.concat(changes().stream(), listings().stream()).toList();
+    }
+
+    private static List<Verb> listings() {
         return List.of(
-                Verb.of(
-                                "clear_permissions",
-                                Group.ACCESS_CONTROL,
-                                "Revokes user permissions for a vhost",
-                                PermissionVerbs::clear)
-                        .withArguments("<username>")
-                        .withOptions(Option.VHOST),
-                Verb.of(
-                                "clear_topic_permissions",
-                                Group.ACCESS_CONTROL,
-                                "Clears user topic permissions for a vhost or exchange",
-                                PermissionVerbs::clearTopic)
-                        .withArguments("<username> [<exchange>]", 1, 2)
-                        .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_permissions",
                                 Group.ACCESS_CONTROL,
@@ -68,7 +60,25 @@ final class PermissionVerbs {
                                 "Lists user topic permissions",
                                 call -> listOfUser(call, "topic-permissions", "topic permissions", TOPIC_BY_VHOST)
                                         .printWithoutHeader())
-                        .withArguments("<username>"),
+                        .withArguments("<username>"));
+    }
+
+    private static List<Verb> changes() {
+        return List.of(
+                Verb.of(
+                                "clear_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Revokes user permissions for a vhost",
+                                PermissionVerbs::clear)
+                        .withArguments("<username>")
+                        .withOptions(Option.VHOST),
+                Verb.of(
+                                "clear_topic_permissions",
+                                Group.ACCESS_CONTROL,
+                                "Clears user topic permissions for a vhost or exchange",
+                                PermissionVerbs::clearTopic)
+                        .withArguments("<username> [<exchange>]", 1, 2)
+                        .withOptions(Option.VHOST),
                 Verb.of(
                                 "set_permissions",
                                 Group.ACCESS_CONTROL,
@@ -76,6 +86,12 @@ final class PermissionVerbs {
                                 PermissionVerbs::set)
                         .withArguments("<username> <conf> <write> <read>")
                         .withOptions(Option.VHOST),
+                Verb.of(
+                                "set_permissions_globally",
+                                Group.ACCESS_CONTROL,
+                                "Sets user permissions for all existing vhosts",
+                                PermissionVerbs::setGlobally)
+                        .withArguments("<username> <conf> <write> <read>"),
                 Verb.of(
                                 "set_topic_permissions",
                                 Group.ACCESS_CONTROL,
@@ -85,12 +101,16 @@ final class PermissionVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
-    private static void checkBothExist(Call call) {
+    private static void checkUserExists(Call call) {
         Answer user = call.client().ask("GET", PercentEncoding.path("users", call.argument(0)), null);
         if (user.isMissing()) {
             throw CtlFailure.error(CtlFailure.NO_USER, "User " + call.argument(0) + " does not exist");
         }
+    }
+
+    /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
+    private static void checkBothExist(Call call) {
+        checkUserExists(call);
         Answer vhost = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost()), null);
         if (vhost.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
@@ -101,13 +121,23 @@ final class PermissionVerbs {
         call.client().get("/node");
         call.say("Setting permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
+        permit(call, call.vhost());
+    }
+
+    private static void setGlobally(Call call) {
+        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        call.say("Setting permissions for user \"" + call.argument(0) + "\" in all virtual hosts ...");
+        checkUserExists(call);
+        vhosts.forEach(vhost -> permit(call, vhost.path("name").asString("")));
+    }
+
+    private static void permit(Call call, String vhost) {
         ObjectNode body = Texts.NODES
                 .objectNode()
                 .put("configure", call.argument(1))
                 .put("write", call.argument(2))
                 .put("read", call.argument(3));
-        acceptedPatterns(
-                call.client().ask("PUT", PercentEncoding.path("permissions", call.vhost(), call.argument(0)), body));
+        acceptedPatterns(call.client().ask("PUT", PercentEncoding.path("permissions", vhost, call.argument(0)), body));
     }
 
     /** Shows an invalid regular expression as the Erlang term that scripts expect. */

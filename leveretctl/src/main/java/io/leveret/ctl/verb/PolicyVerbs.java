@@ -33,6 +33,9 @@ final class PolicyVerbs {
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "pattern", "apply-to", "definition", "priority");
 
+    static final Comparator<JsonNode> BY_PRIORITY =
+            Comparator.comparing(policy -> policy.path("priority").asInt());
+
     private PolicyVerbs() {}
 
     static List<Verb> all() {
@@ -164,15 +167,21 @@ final class PolicyVerbs {
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
+        print(
+                call,
+                ControlClient.accepted(answer).body().values().stream()
+                        .sorted(BY_PRIORITY)
+                        .toList());
+    }
+
+    static void print(Call call, List<JsonNode> policies) {
         Listing listing = new Listing(call, COLUMNS);
-        ControlClient.accepted(answer).body().values().stream()
-                .sorted(Comparator.comparing(policy -> policy.path("priority").asInt()))
-                .forEach(policy -> {
-                    Map<String, JsonNode> row = new HashMap<>();
-                    COLUMNS.forEach(column -> row.put(column, policy.path(column)));
-                    row.put("definition", Texts.of(Texts.sortedJson(policy.path("definition"))));
-                    listing.add(row);
-                });
+        policies.forEach(policy -> {
+            Map<String, JsonNode> row = new HashMap<>();
+            COLUMNS.forEach(column -> row.put(column, policy.path(column)));
+            row.put("definition", Texts.of(Texts.sortedJson(policy.path("definition"))));
+            listing.add(row);
+        });
         listing.printList();
     }
 }

@@ -139,6 +139,9 @@ final class QueueVerbs {
     private static void rebalance(Call call) {
         call.client().get("/node");
         call.say("Rebalancing the leaders of queues ...");
+        if (!call.arguments().isEmpty() && !call.argument(0).equals("all")) {
+            call.say("The type '" + call.argument(0) + "' has no effect: select queues with --queue-pattern");
+        }
         String query = Stream.of("by", "vhost-pattern", "queue-pattern")
                 .filter(call::has)
                 .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))

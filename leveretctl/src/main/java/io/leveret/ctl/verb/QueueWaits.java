@@ -35,7 +35,14 @@ final class QueueWaits {
             if (isSettled(open) || secondsSince(active) >= IDLE_SECONDS) {
                 throw CtlFailure.error(CtlFailure.UNAVAILABLE, "not all mirrors are synchronised: " + states);
             }
-            report(call, begun, states);
+            List<String> alarms = AlarmVerbs.inEffect(call);
+            report(
+                    call,
+                    begun,
+                    alarms.isEmpty()
+                            ? states
+                            : states + ". An alarm delays synchronisation until it clears: "
+                                    + String.join("; ", alarms));
         }
     }
 

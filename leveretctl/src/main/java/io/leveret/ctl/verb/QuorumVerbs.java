@@ -1,6 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.backup.MessagePages;
+import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
@@ -10,12 +11,17 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.view.ReplicaView;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that RabbitMQ has for quorum queues. Here they work for every queue. */
 final class QuorumVerbs {
@@ -25,6 +31,11 @@ final class QuorumVerbs {
 
     static List<Verb> all() {
         return List.of(
+                Verb.of(
+                        "check_if_new_quorum_queue_replicas_have_finished_initial_sync",
+                        Group.MONITORING,
+                        "Health check that the node's replicas of quorum queues are in sync",
+                        QuorumVerbs::checkInitialSync),
                 Verb.of(
                                 "peek",
                                 Group.QUEUES,
@@ -47,9 +58,46 @@ final class QuorumVerbs {
 
     private static void status(Call call) {
         call.say("Status of quorum queue " + call.argument(0) + " on node " + call.node() + " ...");
-        new Listing(call, List.of("node", "role", "state"))
-                .addAll(queue(call).path("replication").path("replicas"))
-                .printList();
+        List<String> columns = new ArrayList<>(List.of("node", "role", "state"));
+        JsonNode replicas = replicas(queue(call));
+        if (call.isJson()) {
+            columns.addAll(List.of("Node Name", "Raft State", "Membership"));
+            for (JsonNode each : replicas) {
+                ControlClient.JSON
+                        .treeToValue(each, ReplicaView.class)
+                        .asQuorumMember()
+                        .forEach(((ObjectNode) each)::put);
+            }
+        }
+        new Listing(call, columns).addAll(replicas).printList();
+    }
+
+    private static JsonNode replicas(JsonNode queue) {
+        return queue.path("replication").path("replicas");
+    }
+
+    private static void checkInitialSync(Call call) {
+        List<JsonNode> behind = call.client().get("/queues?disable_stats=true").values().stream()
+                .filter(queue -> queue.path("type").asString("").equals("quorum"))
+                .filter(queue -> replicas(queue).values().stream()
+                        .anyMatch(each -> each.path("node").asString("").equals(call.node())
+                                && !each.path("in_sync").asBoolean(false)))
+                .toList();
+        call.say("Checking if node " + call.node() + " runs promotable replicas of any queues ...");
+        if (!behind.isEmpty()) {
+            ObjectNode findings = HealthVerbs.result(call);
+            ArrayNode queues = findings.putArray("queues");
+            behind.forEach(queue -> queues.addObject()
+                    .put("name", queue.path("name").asString(""))
+                    .put("virtual_host", queue.path("vhost").asString(""))
+                    .put("readable_name", HealthVerbs.readable(queue)));
+            throw call.failedCheck(
+                    behind.stream()
+                            .map(queue -> HealthVerbs.readable(queue) + " is not synchronised on node " + call.node())
+                            .collect(Collectors.joining("\n")),
+                    findings);
+        }
+        call.tell("Node " + call.node() + " reported no queues with promotable replicas", HealthVerbs.result(call));
     }
 
     private static void peek(Call call) {

@@ -10,11 +10,19 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for shovels. {@code set_parameter shovel} creates one. */
 final class ShovelVerbs {
+
+    private static final List<String> COLUMNS =
+            List.of("name", "vhost", "type", "state", "source", "destination", "node", "last_changed", "reason");
+
+    /** RabbitMQ's further columns. Scripts read the table by position, so it stays as it is. */
+    private static final List<String> JSON_ONLY = List.of(
+            "termination_reason", "source_protocol", "destination_protocol", "source_queue", "destination_queue");
 
     private ShovelVerbs() {}
 
@@ -60,19 +68,22 @@ final class ShovelVerbs {
     private static void status(Call call) {
         JsonNode shovels = call.client().get("/shovels");
         call.say("Shovel status on node " + call.node() + " ...");
-        Listing listing = new Listing(
-                call,
-                List.of("name", "vhost", "type", "state", "source", "destination", "node", "last_changed", "reason"));
-        shovels.forEach(each -> listing.add(Map.of(
-                "name", each.path("name"),
-                "vhost", each.path("vhost"),
-                "type", each.path("type"),
-                "state", each.path("state"),
-                "source", each.path("src_uri"),
-                "destination", each.path("dest_uri"),
-                "node", each.path("node"),
-                "last_changed", each.path("timestamp"),
-                "reason", each.path("reason"))));
+        List<String> columns = call.isJson()
+                ? Stream.concat(COLUMNS.stream(), JSON_ONLY.stream()).toList()
+                : COLUMNS;
+        Listing listing = new Listing(call, columns);
+        shovels.forEach(shovel -> listing.add(
+                columns.stream().collect(Collectors.toMap(column -> column, column -> shovel.path(field(column))))));
         listing.printList();
+    }
+
+    private static String field(String column) {
+        return switch (column) {
+            case "source" -> "src_uri";
+            case "destination" -> "dest_uri";
+            case "last_changed" -> "timestamp";
+            case "termination_reason" -> "reason";
+            default -> column.replace("source_", "src_").replace("destination_", "dest_");
+        };
     }
 }

@@ -182,6 +182,11 @@ final class SupportVerbs {
         if (found.isEmpty()) {
             throw CtlFailure.error(CtlFailure.DATA, "Hostname does not resolve to an " + family + " address");
         }
-        found.forEach(call::print);
+        call.tell(
+                String.join("\n", found),
+                HealthVerbs.result(call)
+                        .put("hostname", call.argument(0))
+                        .put("address_family", family)
+                        .set("addresses", Texts.of(found)));
     }
 }

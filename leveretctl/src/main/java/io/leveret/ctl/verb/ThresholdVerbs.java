@@ -18,6 +18,14 @@ final class ThresholdVerbs {
     static List<Verb> all() {
         return List.of(
                 Verb.of(
+                        "activate_free_disk_space_monitoring",
+                        Group.MONITORING,
+                        "Has no effect: free disk space is always monitored",
+                        call -> {
+                            call.client().get("/node");
+                            call.say("Node " + call.node() + " always monitors its free disk space");
+                        }),
+                Verb.of(
                                 "set_disk_free_limit",
                                 Group.CONFIGURATION,
                                 "Sets the disk_free_limit setting",

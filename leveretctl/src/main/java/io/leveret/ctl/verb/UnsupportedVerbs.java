@@ -25,7 +25,16 @@ final class UnsupportedVerbs {
         add(verbs, SECRETS, "encode", "decode");
         add(verbs, MEMBERS, "add_member", "delete_member", "grow", "shrink");
         add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");
-        add(verbs, "Leveret has no streams", "stream_status");
+        add(verbs, "Leveret has no streams", "stream_status", "coordinator_status");
+        add(verbs, "Leveret has no Khepri. Use 'force_boot'", "force_standalone_khepri_boot");
+        add(
+                verbs,
+                "Free disk space is always monitored. 'set_disk_free_limit' lowers the limit",
+                "deactivate_free_disk_space_monitoring");
+        add(
+                verbs,
+                "Leveret keeps mirrored queues, and this would delete all their mirrors. Change each policy with 'set_policy'",
+                "remove_classic_queue_mirroring_from_policies");
         add(verbs, "Leveret has no tables of Mnesia. 'export_definitions' shows what is declared", "schema_info");
         verbs.add(noAlgorithms("list_ciphers", "ciphers"));
         verbs.add(noAlgorithms("list_hashes", "hash algorithms"));

@@ -11,10 +11,12 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.SaltedHash;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,15 @@ final class UserVerbs {
                                 "Creates a new user in the internal database. This user will have no"
                                         + " permissions for any virtual hosts by default",
                                 UserVerbs::add)
-                        .withArguments("<username> [<password>]", 1, 2),
+                        .withArguments("<username> [<password>]", 1, 2)
+                        .withOptions(
+                                Option.flag("--pre-hashed-password", "The password is a hash from 'hash_password'")),
+                Verb.of(
+                                "hash_password",
+                                Group.USERS,
+                                "Hashes a password, for a definitions file. Needs no node",
+                                call -> call.tell(SaltedHash.of(password(call, 0), new SecureRandom())))
+                        .withArguments("[<password>]", 0, 1),
                 Verb.of(
                                 "authenticate_user",
                                 Group.USERS,
@@ -84,10 +94,10 @@ final class UserVerbs {
         return user;
     }
 
-    /** The password: the second argument, or a line from standard input. */
-    private static String password(Call call) {
-        if (call.arguments().size() > 1) {
-            return call.argument(1);
+    /** The password: this argument, or a line from standard input. */
+    private static String password(Call call, int index) {
+        if (call.arguments().size() > index) {
+            return call.argument(index);
         }
         call.say("Password: ");
         try {
@@ -107,7 +117,11 @@ final class UserVerbs {
         if (user != null) {
             throw CtlFailure.error(CtlFailure.SOFTWARE, "User \"" + call.argument(0) + "\" already exists");
         }
-        put(call, withPassword(password(call)).set("tags", Texts.NODES.arrayNode()));
+        String password = password(call, 1);
+        ObjectNode body = call.has("pre-hashed-password")
+                ? Texts.NODES.objectNode().put("password_hash", password)
+                : withPassword(password);
+        put(call, body.set("tags", Texts.NODES.arrayNode()));
         call.say("Done. Don't forget to grant the user permissions to some virtual hosts! See '" + call.program()
                 + " help set_permissions' to learn more.");
     }
@@ -129,7 +143,7 @@ final class UserVerbs {
         ObjectNode body = Texts.NODES
                 .objectNode()
                 .put("username", user)
-                .put("password", password(call))
+                .put("password", password(call, 1))
                 .put("peer_host", "127.0.0.1");
         Answer answer = call.client().ask("POST", "/authenticate?by=operator", body);
         if (!answer.isOk()) {
@@ -137,13 +151,17 @@ final class UserVerbs {
                     CtlFailure.DATA,
                     "Error: failed to authenticate user \"" + user + "\"\nuser '" + user + "' - invalid credentials");
         }
-        call.say("Success");
+        if (call.isVerbose() || call.isJson()) {
+            call.tell("Success");
+        }
     }
 
     private static void changePassword(Call call) {
         JsonNode user = user(call);
         call.say("Changing password for user \"" + call.argument(0) + "\" ...");
-        put(call, withPassword(password(call)).set("tags", existing(call, user).path("tags")));
+        put(
+                call,
+                withPassword(password(call, 1)).set("tags", existing(call, user).path("tags")));
     }
 
     private static void clearPassword(Call call) {

@@ -22,6 +22,12 @@ final class VhostVerbs {
             Set.of("name", "description", "tags", "default_queue_type", "tracing", "cluster_state");
     private static final List<String> LIMITS = List.of("max-connections", "max-queues");
 
+    private static final Option[] METADATA = {
+        Option.value("--description", "<description>", "A description of the virtual host"),
+        Option.value("--tags", "<tag,...>", "Its tags, separated by commas"),
+        Option.value("--default-queue-type", "<type>", "classic or quorum, for queues that are declared without a type")
+    };
+
     private VhostVerbs() {}
 
     static List<Verb> all() {
@@ -34,13 +40,22 @@ final class VhostVerbs {
                         .withOptions(Option.VHOST),
                 Verb.of("add_vhost", Group.VHOSTS, "Creates a virtual host", VhostVerbs::add)
                         .withArguments("<vhost>")
-                        .withOptions(
-                                Option.value("--description", "<description>", "A description of the virtual host"),
-                                Option.value("--tags", "<tag,...>", "Its tags, separated by commas"),
-                                Option.value(
-                                        "--default-queue-type",
-                                        "<type>",
-                                        "classic or quorum, for queues that are declared without a type")),
+                        .withOptions(METADATA),
+                Verb.of(
+                                "update_vhost_metadata",
+                                Group.VHOSTS,
+                                "Changes the description, tags or default queue type of a virtual host",
+                                VhostVerbs::update)
+                        .withArguments("<vhost>")
+                        .withOptions(METADATA),
+                Verb.of(
+                        "reconcile_vhosts",
+                        Group.VHOSTS,
+                        "Has no effect: every virtual host runs on every node",
+                        call -> {
+                            call.client().get("/node");
+                            call.say("All virtual hosts run on all running nodes");
+                        }),
                 Verb.of("clear_vhost_limits", Group.VHOSTS, "Clears virtual host limits", VhostVerbs::clearLimits)
                         .withOptions(Option.VHOST),
                 Verb.of("delete_vhost", Group.VHOSTS, "Deletes a virtual host", VhostVerbs::delete)
@@ -75,6 +90,19 @@ final class VhostVerbs {
     private static void add(Call call) {
         call.client().get("/node");
         call.say("Adding vhost \"" + call.argument(0) + "\" ...");
+        save(call);
+    }
+
+    private static void update(Call call) {
+        Answer known = call.client().ask("GET", PercentEncoding.path("vhosts", call.argument(0)), null);
+        call.say("Updating metadata of vhost \"" + call.argument(0) + "\" ...");
+        if (known.isMissing()) {
+            throw CtlFailure.noVhost(call.argument(0));
+        }
+        save(call);
+    }
+
+    private static void save(Call call) {
         ObjectNode body = Texts.NODES.objectNode();
         if (call.has("description")) {
             body.put("description", call.option("description"));

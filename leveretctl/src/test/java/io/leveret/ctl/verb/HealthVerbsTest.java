@@ -60,10 +60,10 @@ class HealthVerbsTest extends CtlTest {
         answers.put("GET /feature-flags", "200 [{\"name\":\"user_limits\",\"state\":\"enabled\"}]");
         assertThat(run("cluster_status").out())
                 .contains(
-                        "Cluster status of node rabbit1@localhost ...\n\u001b[1mBasics\u001b[0m\n\nCluster name: golden\n\n")
-                .contains("Disk Nodes\u001b[0m\n\nrabbit1@localhost\nrabbit2@localhost\n\n")
-                .contains("Running Nodes\u001b[0m\n\nrabbit1@localhost\n\n")
-                .contains("Alarms\u001b[0m\n\n(none)\n\n")
+                        "Cluster status of node rabbit1@localhost ...\nBasics\n\nCluster name: golden\nTotal CPU cores")
+                .contains("Disk Nodes\n\nrabbit1@localhost\nrabbit2@localhost\n\n")
+                .contains("Running Nodes\n\nrabbit1@localhost\n\n")
+                .contains("Alarms\n\n(none)\n\n")
                 .contains(
                         "Node: rabbit1@localhost, interface: 127.0.0.1, port: 5672, protocol: amqp, purpose: AMQP 0-9-1"
                                 + " and AMQP 1.0\n")

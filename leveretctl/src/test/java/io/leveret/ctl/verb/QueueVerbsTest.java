@@ -81,9 +81,12 @@ class QueueVerbsTest extends CtlTest {
         assertThat(run("sync_queue", "m").err()).contains("not all mirrors are synchronised: b is down");
 
         mirror("'in_sync':false,'running':true,'state':'syncing','sync':{'messages_done':1,'messages_total':9}");
+        answers.put(
+                "GET /health/checks/alarms",
+                "503 {\"status\":\"failed\",\"alarms\":[{\"node\":\"b\",\"resource\":\"memory\"}]}");
         Run late = run("sync_queue", "m", "--timeout", "1");
         assertThat(late.status()).isEqualTo(75);
-        assertThat(late.err()).contains("b is syncing, 1 of 9 messages");
+        assertThat(late.err()).contains("b is syncing, 1 of 9 messages", "until it clears: Memory alarm on node b");
 
         requests.clear();
         afterRequest = () -> {

@@ -18,41 +18,49 @@ class ToolVerbsTest extends CtlTest {
     private static final String SAFE = "GET /health/checks/node-is-mirror-sync-critical";
     private static final String QUORUM = "GET /health/checks/node-is-quorum-critical";
 
-    /** Every command that the five tools of RabbitMQ 3.10 have. */
+    /** Every command that the five tools of RabbitMQ 3.13.7 have. */
     private static final String ALL = """
-            add_member add_user add_vhost alarms authenticate_user autocomplete await_online_nodes
-            await_online_quorum_plus_one await_online_synchronized_mirror await_startup cancel_sync_queue
-            certificates change_cluster_node_type change_password check_alarms check_certificate_expiration
-            check_if_node_is_mirror_sync_critical check_if_node_is_quorum_critical check_local_alarms
-            check_port_connectivity check_port_listener check_protocol_listener check_running
-            check_virtual_hosts cipher_suites clear_global_parameter clear_operator_policy clear_parameter
-            clear_password clear_permissions clear_policy clear_topic_permissions clear_user_limits
-            clear_vhost_limits close_all_connections close_all_user_connections close_connection cluster_status
-            command_line_arguments consume_event_stream decode delete_member delete_queue delete_user
-            delete_vhost directories disable disable_auth_attempt_source_tracking discover_peers drain enable
-            enable_auth_attempt_source_tracking enable_feature_flag encode environment erlang_cookie_hash
-            erlang_cookie_sources erlang_version eval eval_file exec export_definitions force_boot force_gc
-            force_reset forget_cluster_node grow help hipe_compile import_definitions is_booting is_enabled
-            is_running join_cluster list list_bindings list_channels list_ciphers list_connections
-            list_consumers list_exchanges list_feature_flags list_global_parameters list_hashes
-            list_network_interfaces list_node_auth_attempt_stats list_operator_policies list_parameters
-            list_permissions list_policies list_queues list_topic_permissions list_unresponsive_queues
+            activate_free_disk_space_monitoring add_member add_user add_vhost alarms authenticate_user autocomplete
+            await_online_nodes await_online_quorum_plus_one await_online_synchronized_mirror await_startup
+            cancel_sync_queue certificates change_cluster_node_type change_password check_alarms
+            check_certificate_expiration check_if_any_deprecated_features_are_used
+            check_if_cluster_has_classic_queue_mirroring_policy
+            check_if_new_quorum_queue_replicas_have_finished_initial_sync check_if_node_is_mirror_sync_critical
+            check_if_node_is_quorum_critical check_local_alarms check_port_connectivity check_port_listener
+            check_protocol_listener check_running check_virtual_hosts cipher_suites clear_global_parameter
+            clear_operator_policy clear_parameter clear_password clear_permissions clear_policy
+            clear_topic_permissions clear_user_limits clear_vhost_limits close_all_connections
+            close_all_user_connections close_connection cluster_status command_line_arguments consume_event_stream
+            coordinator_status deactivate_free_disk_space_monitoring decode delete_member delete_queue delete_shovel
+            delete_user delete_vhost directories disable disable_auth_attempt_source_tracking discover_peers drain
+            enable enable_auth_attempt_source_tracking enable_feature_flag encode environment erlang_cookie_hash
+            erlang_cookie_sources erlang_version eval eval_file exec export_definitions federation_status force_boot
+            force_gc force_reset force_standalone_khepri_boot forget_cluster_node grow hash_password help
+            hipe_compile import_definitions is_booting is_enabled is_running join_cluster list list_bindings
+            list_channels list_ciphers list_connections list_consumers list_deprecated_features list_exchanges
+            list_feature_flags list_global_parameters list_hashes list_network_interfaces
+            list_node_auth_attempt_stats list_operator_policies list_operator_policies_with_classic_queue_mirroring
+            list_parameters list_permissions list_policies list_policies_that_match
+            list_policies_with_classic_queue_mirroring list_queues list_topic_permissions list_unresponsive_queues
             list_user_limits list_user_permissions list_user_topic_permissions list_users list_vhost_limits
             list_vhosts listeners log_location log_tail log_tail_stream maybe_stuck memory_breakdown
-            node_health_check observer os_env peek ping post_upgrade purge_queue quorum_status rebalance
-            reclaim_quorum_memory remote_shell rename_cluster_node report reset reset_node_auth_attempt_metrics
-            resolve_hostname resolver_info restart_vhost resume_listeners revive rotate_logs
-            runtime_thread_stats schema_info server_version set set_cluster_name set_disk_free_limit
-            set_global_parameter set_log_level set_operator_policy set_parameter set_permissions set_policy
+            metadata_store_status node_health_check observer os_env peek ping post_upgrade purge_queue quorum_status
+            rebalance reclaim_quorum_memory reconcile_vhosts remote_shell
+            remove_classic_queue_mirroring_from_policies rename_cluster_node report reset
+            reset_node_auth_attempt_metrics reset_stats_db resolve_hostname resolver_info restart_federation_link
+            restart_shovel restart_vhost resume_listeners revive rotate_logs runtime_thread_stats schema_info
+            server_version set set_cluster_name set_disk_free_limit set_global_parameter set_log_level
+            set_operator_policy set_parameter set_permissions set_permissions_globally set_policy
             set_topic_permissions set_user_limits set_user_tags set_vhost_limits set_vhost_tags
-            set_vm_memory_high_watermark shrink shutdown start_app status stop stop_app stream_status
-            suspend_listeners sync_queue tls_versions trace_off trace_on update_cluster_nodes version wait""";
+            set_vm_memory_high_watermark shovel_status shrink shutdown start_app status stop stop_app stream_status
+            suspend_listeners sync_queue tls_versions trace_off trace_on update_cluster_nodes update_vhost_metadata
+            version wait""";
 
     @Test
     void everyCommandOfRabbitMqIsKnown() {
         List<String> commands = Arrays.stream(ALL.split("\\s+")).toList();
         assertThat(commands)
-                .hasSize(159)
+                .hasSize(182)
                 .allSatisfy(name -> assertThat(Verbs.find(name)).as(name).isNotNull());
         assertThat(Verbs.ALL).extracting(Verb::name).doesNotHaveDuplicates();
     }
@@ -112,7 +120,8 @@ class ToolVerbsTest extends CtlTest {
                 QUORUM,
                 "503 {\"status\":\"failed\",\"reason\":\"Too few\",\"queues\":[{\"name\":\"q\",\"vhost\":\"/\"}]}");
         assertThat(run("check_if_node_is_quorum_critical", "-q"))
-                .isEqualTo(new Run(69, "", "Error:\nToo few.\nq in virtual host '/'\n"));
+                .isEqualTo(
+                        new Run(69, "", "queue 'q' in vhost '/' will become unavailable if node " + NODE + " stops\n"));
         Run late = run("await_online_quorum_plus_one", "-t", "1");
         assertThat(late.status()).isEqualTo(69);
         assertThat(late.err()).contains("After 1 seconds", "Too few");

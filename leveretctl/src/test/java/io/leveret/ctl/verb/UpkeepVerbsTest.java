@@ -34,7 +34,7 @@ class UpkeepVerbsTest extends CtlTest {
                 "200 []",
                 "GET /queues",
                 "200 []",
-                "POST /definitions",
+                "POST /definitions?restore=true",
                 "204",
                 READ,
                 "200 " + PAGE,

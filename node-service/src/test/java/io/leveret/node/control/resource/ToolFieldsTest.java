@@ -117,4 +117,16 @@ class ToolFieldsTest {
         expect(204, node.ask("POST", "/definitions?restore=true", file.replace("gen-1", "delayed.x")));
         expect(404, node.get("/queues/%2F/amq.delayed.x"));
     }
+
+    @Test
+    void gettingNoMessagesIsAnEmptyList() {
+        expect(201, node.ask("PUT", "/queues/%2F/none-wanted", "{}"));
+        expect(
+                200,
+                "[]",
+                node.ask(
+                        "POST",
+                        "/queues/%2F/none-wanted/get",
+                        "{\"count\":0,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}"));
+    }
 }

@@ -1,0 +1,31 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Option;
+import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+
+/** The option {@code --unit} of commands that show sizes. */
+record MemoryUnit(String name, double bytes) {
+    static final Option OPTION = Option.value("--unit", "<unit>", "bytes, kb, mb, gb (default) or tb");
+
+    static MemoryUnit of(Call call) {
+        String name = call.options().getOrDefault("unit", "gb").toLowerCase(Locale.ROOT);
+        return new MemoryUnit(
+                name,
+                switch (name) {
+                    case "bytes" -> 1;
+                    case "kb", "kilobytes" -> 1e3;
+                    case "mb", "megabytes" -> 1e6;
+                    case "gb", "gigabytes" -> 1e9;
+                    case "tb", "terabytes" -> 1e12;
+                    default -> throw UsageFailure.badArgument("--unit must be bytes, kb, mb, gb or tb");
+                });
+    }
+
+    /** Such as {@code 0.0644 gb}. */
+    String format(JsonNode size) {
+        return String.format(Locale.ROOT, bytes == 1 ? "%.0f %s" : "%.4f %s", size.asDouble(0) / bytes, name);
+    }
+}

@@ -1,0 +1,47 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import java.util.List;
+import java.util.Map;
+
+/** Commands for the stores of the metadata and of the statistics. */
+final class StoreVerbs {
+    private StoreVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                        "metadata_store_status",
+                        Group.MONITORING,
+                        "Names the metadata store; 'cluster_status' shows its members",
+                        StoreVerbs::metadataStore),
+                Verb.of(
+                                "reset_stats_db",
+                                Group.OPERATIONS,
+                                "Resets the rates and samples of the node",
+                                StoreVerbs::resetStatistics)
+                        .withOptions(Option.flag("--all", "Resets those of all nodes")
+                                .or("-a")));
+    }
+
+    private static void metadataStore(Call call) {
+        call.client().get("/node");
+        call.say("Status of metadata store on node " + call.node() + " ...");
+        Listing listing = new Listing(call, List.of("Metadata Store"));
+        listing.add(Map.of("Metadata Store", Texts.of("raft")));
+        listing.printList();
+    }
+
+    private static void resetStatistics(Call call) {
+        call.say("Resetting statistics database " + (call.has("all") ? "in all nodes" : "on node " + call.node()));
+        ControlClient.accepted(call.client()
+                .ask("DELETE", call.has("all") ? "/reset" : PercentEncoding.path("reset", call.node()), null));
+    }
+}
