@@ -86,18 +86,12 @@ final class MessageRemoval {
      * arrive in another way.
      */
     private static long millis(String text) {
-        if (text.isEmpty() || text.length() > 12) {
+        try {
+            long millis = Long.parseLong(text);
+            return millis < 0 ? QueueSettings.UNLIMITED : millis;
+        } catch (NumberFormatException e) {
             return QueueSettings.UNLIMITED;
         }
-        long millis = 0;
-        for (int i = 0; i < text.length(); i++) {
-            char digit = text.charAt(i);
-            if (digit < '0' || digit > '9') {
-                return QueueSettings.UNLIMITED;
-            }
-            millis = 10 * millis + digit - '0';
-        }
-        return millis;
     }
 
     int priority(Message message) {

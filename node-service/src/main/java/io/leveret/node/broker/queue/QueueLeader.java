@@ -225,10 +225,11 @@ public final class QueueLeader {
                     readAhead.need(ready.first());
                     return;
                 }
-                long left = ready.count() - 1;
+
                 PendingGet get = gets.remove();
                 deliverFirst(subscription, message);
-                get.answer(left);
+                departures.expire(true);
+                get.answer(ready.count());
             } else {
                 gets.remove().answer(-1);
             }
@@ -258,7 +259,10 @@ public final class QueueLeader {
         if (!isPaused) {
             boolean isMoreToDo = departures.expire(true);
             isMoreToDo |= deliver();
+            long waiting = ready.count();
             isMoreToDo |= departures.expire(false);
+            // Deliveries stop at an expired message, and go on with those behind it.
+            isMoreToDo |= ready.count() < waiting && ready.hasFirst();
             isMoreToDo |= departures.dropHead();
             departures.endTurn(lastPublished.epoch(), lastPublished.index());
             // Subscribers may have asked for another turn during this one, so the flag is never cleared here.

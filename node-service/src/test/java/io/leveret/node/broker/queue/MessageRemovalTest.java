@@ -75,6 +75,20 @@ class MessageRemovalTest {
     }
 
     @Test
+    void aConsumerGetsTheMessagesBehindAnExpiredOne() {
+        publish(
+                message("a"),
+                expiring("b", "10"),
+                message("c"),
+                expiring("d", "+10"),
+                message("e"),
+                expiring("f", "-0"),
+                message("g"));
+        queue.loop.advanceMillis(11);
+        assertThat(queue.consume(0).got).containsExactly("1:a", "2:c", "3:e", "4:g");
+    }
+
+    @Test
     void theSmallerTtlOfMessageAndQueueCounts() {
         queue.configure(Map.of("x-message-ttl", 20));
         publish(message("a"), expiring("b", "500"));
