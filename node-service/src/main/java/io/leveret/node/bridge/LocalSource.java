@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
@@ -158,7 +159,7 @@ final class LocalSource implements Source {
             if (!isClosed) {
                 bytes.put(number, message.memoryBytes());
                 unacknowledged += message.memoryBytes();
-                listener.taken(new SourceMessage(number, message, isRedelivered));
+                listener.taken(new SourceMessage(number, CopyHeaders.shown(message), isRedelivered));
             }
         }
 

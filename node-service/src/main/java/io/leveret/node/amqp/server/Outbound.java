@@ -3,6 +3,7 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.amqp.wire.DeliverTemplate;
 import io.leveret.node.amqp.wire.FrameEncoder;
 import io.leveret.node.amqp.wire.Method;
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.SerialExecutor;
@@ -143,7 +144,7 @@ final class Outbound implements UnreadWatch.Sending {
     }
 
     private void content(int channel, Message message) {
-        FrameEncoder.writeHeader(open(), channel, message);
+        FrameEncoder.writeHeader(open(), channel, CopyHeaders.shown(message));
         sentFrames++;
         byte[] body = message.body();
         if (body.length >= LARGE_BODY_BYTES) {

@@ -3,7 +3,6 @@ package io.leveret.node.broker.exchange;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.node.broker.message.Property;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -98,20 +97,20 @@ final class HashTable implements BindingTable {
         }
     }
 
-    private String value(RoutingKeys keys) {
-        Object value = header != null
-                ? keys.headers().get(header)
-                : property == Property.TIMESTAMP
-                        ? keys.properties().timestamp()
-                        : property != null
-                                ? keys.properties().text(property)
-                                : keys.routingKeys().get(0);
-        return String.valueOf(value);
+    private @Nullable Object value(RoutingKeys keys) {
+        if (header != null) {
+            return keys.headers().get(header);
+        } else if (property == null) {
+            return keys.routingKeys().get(0);
+        } else if (property == Property.TIMESTAMP) {
+            return keys.properties().timestamp();
+        }
+        return keys.properties().has(property) ? keys.properties().bytes(property) : null;
     }
 
-    private static long hash(String text) {
+    private static long hash(@Nullable Object value) {
         long hash = 0xcbf29ce484222325L;
-        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+        for (byte each : HeaderValues.bytes(value)) {
             hash = (hash ^ each) * 0x100000001b3L;
         }
         return mix(hash);

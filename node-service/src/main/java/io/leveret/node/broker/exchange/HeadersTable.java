@@ -2,10 +2,8 @@ package io.leveret.node.broker.exchange;
 
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.node.broker.message.FieldTableCodec;
-import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +43,7 @@ final class HeadersTable implements BindingTable {
                 continue;
             }
             boolean isFit = headers.containsKey(name)
-                    && (each.getValue() == null || isEqual(each.getValue(), headers.get(name)));
+                    && (each.getValue() == null || HeaderValues.isEqual(each.getValue(), headers.get(name)));
             if (isFit == isAny) {
                 return isAny;
             }
@@ -68,24 +66,5 @@ final class HeadersTable implements BindingTable {
                 ? Optional.empty()
                 : Optional.of("Invalid x-match field value <<\"" + word
                         + "\">>; expected all, any, all-with-x, or any-with-x");
-    }
-
-    private static boolean isEqual(@Nullable Object wanted, @Nullable Object given) {
-        if (wanted instanceof Number a && given instanceof Number b) {
-            return decimal(a).compareTo(decimal(b)) == 0;
-        }
-        return Objects.deepEquals(wanted, given);
-    }
-
-    private static BigDecimal decimal(Number number) {
-        if (number instanceof BigDecimal decimal) {
-            return decimal;
-        }
-        double value = number.doubleValue();
-        boolean isFraction = number instanceof Double || number instanceof Float;
-        // Infinity and NaN have no decimal value, and match nothing.
-        return isFraction
-                ? (Double.isFinite(value) ? BigDecimal.valueOf(value) : BigDecimal.valueOf(Double.MAX_VALUE))
-                : BigDecimal.valueOf(number.longValue());
     }
 }

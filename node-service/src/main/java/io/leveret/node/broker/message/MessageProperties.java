@@ -104,8 +104,8 @@ public final class MessageProperties {
         return index.timestamp();
     }
 
-    /** The encoded value: see {@link PropertyIndex#bytes}. */
-    byte[] bytes(Property property) {
+    /** The content of a string property, which need not be UTF-8, or of the headers. The property must be there. */
+    public byte[] bytes(Property property) {
         return index.bytes(property);
     }
 

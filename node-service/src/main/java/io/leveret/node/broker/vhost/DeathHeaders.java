@@ -1,7 +1,7 @@
 package io.leveret.node.broker.vhost;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.exchange.CopyHeaders;
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.Delay;
 import io.leveret.node.broker.message.EncodedValue;
 import io.leveret.node.broker.message.FieldTableException;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The headers of a dead letter that describe its deaths. {@code x-death} has one entry per queue and reason, the latest
- * death first, each with a count; {@code x-first-death-*} describe the first. Pure.
+ * death first, each with a count; {@code x-first-death-*} and {@code x-last-death-*} describe the first and the last. Pure.
  */
 final class DeathHeaders {
     static final String X_DEATH = "x-death";
@@ -66,17 +66,21 @@ final class DeathHeaders {
         Map<String, @Nullable Object> headers = readable(properties, builder);
         Map<String, @Nullable Object> changes = new LinkedHashMap<>();
         String reason = word(why);
-        List<String> keys = CopyHeaders.routingKeys(message.routingKey(), headers);
+        List<String> keys = CopyHeaders.shownKeys(message.routingKey(), headers);
         List<Death> deaths = deaths(properties, headers);
         add(deaths, entry(message, queue.value(), reason, keys, properties.expiration(), nowMillis));
+        changes.put("x-last-death-reason", reason);
+        changes.put("x-last-death-queue", queue.value());
+        changes.put("x-last-death-exchange", message.exchange());
         changes.put(X_DEATH, deaths.stream().map(Death::written).toList());
         if (!headers.containsKey(X_DEATH)) {
             changes.put("x-first-death-reason", reason);
             changes.put("x-first-death-queue", queue.value());
             changes.put("x-first-death-exchange", message.exchange());
         }
+
         String key = target.routingKey();
-        builder.changeHeaders(key == null ? Set.of() : Set.of(CopyHeaders.CC), changes);
+        builder.changeHeaders(key == null ? Set.of() : Set.of(CopyHeaders.CC, CopyHeaders.BCC), changes);
         Message dead = new Message(
                 target.exchange(),
                 key == null ? message.routingKey() : key,

@@ -3,7 +3,7 @@ package io.leveret.node.broker.vhost;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.exchange.CopyHeaders;
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -59,11 +59,9 @@ public final class Firehose {
     private Map<String, Object> headers(Tap tap, Message message) {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("exchange_name", message.exchange());
-        headers.put(
-                "routing_keys",
-                CopyHeaders.routingKeys(
-                        message.routingKey(), MessageProperties.of(message).headers()));
-        headers.put("properties", MessageProperties.of(message).fields());
+        MessageProperties properties = MessageProperties.of(CopyHeaders.shown(message));
+        headers.put("routing_keys", CopyHeaders.routingKeys(message.routingKey(), properties.headers()));
+        headers.put("properties", properties.fields());
         headers.put("node", tap.node);
         headers.put("vhost", vhost.value());
         headers.put("connection", tap.connection);

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Where a message goes.
  *
- * @param message what to hand to the queues: the published one, without its BCC header
+ * @param message what to hand to the queues: the published one
  * @param queues each once; empty for an unroutable message and for an answer to a request
  * @param replies channels that await it as the answer to a request
  */

@@ -4,9 +4,9 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
-import io.leveret.node.broker.exchange.CopyHeaders;
 import io.leveret.node.broker.exchange.Routing;
 import io.leveret.node.broker.exchange.RoutingKeys;
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * each time, since a queue that was deleted and declared again has another.
  */
 final class Router {
+    private static final String BCC_FLAG = "bcc_keys";
+
     private final VhostName vhost;
     private final VhostServices services;
     private final RouteCache routes;
@@ -116,11 +117,14 @@ final class Router {
                 ? new LinkedHashSet<>(keys)
                         .stream().filter(Routing::isAddressable).map(this::name).toList()
                 : routes.route(entry, new RoutingKeys(keys, headers, properties));
-        // A delayed message is routed again when it is due, and no user can read it until then.
-        boolean isOnlyDelayed =
-                !queues.isEmpty() && queues.stream().allMatch(each -> QueueKind.of(each) == QueueKind.DELAY);
-        Message shown = CopyHeaders.hasBcc(headers) && !isOnlyDelayed ? withoutBcc(message) : message;
-        return new Routed(shown, handles(queues), entry == null ? replies(keys) : List.of());
+        // A node of an earlier release would show BCC to consumers. None reads a delayed message.
+        boolean isKept =
+                services.definitions().image().internal().featureFlags().contains(BCC_FLAG)
+                        || queues.stream().allMatch(each -> QueueKind.of(each) == QueueKind.DELAY);
+        return new Routed(
+                isKept ? message : CopyHeaders.shown(message),
+                handles(queues),
+                entry == null ? replies(keys) : List.of());
     }
 
     /** The reply addresses among the routing keys. */
@@ -134,13 +138,6 @@ final class Router {
             }
         }
         return found;
-    }
-
-    private static Message withoutBcc(Message message) {
-        byte[] header = MessageProperties.of(message).toBuilder()
-                .changeHeaders(Set.of(CopyHeaders.BCC), Map.of())
-                .toBytes();
-        return new Message(message.exchange(), message.routingKey(), header, message.body(), message.isPersistent());
     }
 
     private List<QueueHandle> handles(List<QueueName> queues) {

@@ -22,7 +22,10 @@ public enum Feature {
     INTERNAL_QUEUES("Do not count internal queues against max-queues"),
 
     /** An older node knows no passive vhost, and cannot read a copied message. */
-    PASSIVE_CLUSTERS("Replicate the queues of a vhost to or from another cluster");
+    PASSIVE_CLUSTERS("Replicate the queues of a vhost to or from another cluster"),
+
+    /** An older node would deliver the stored header BCC. */
+    BCC_KEYS("Keep the BCC keys of a message for dead-lettering");
 
     private final String description;
 

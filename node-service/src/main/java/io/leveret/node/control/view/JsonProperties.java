@@ -1,5 +1,6 @@
 package io.leveret.node.control.view;
 
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
@@ -89,7 +90,7 @@ public final class JsonProperties {
 
     public static Map<String, Object> of(byte[] header) {
         Map<String, Object> json = new LinkedHashMap<>();
-        MessageProperties.of(header).fields().forEach((name, value) -> {
+        MessageProperties.of(CopyHeaders.shown(header)).fields().forEach((name, value) -> {
             Object plain = plain(value);
             if (plain != null) {
                 json.put(name, plain);

@@ -13,6 +13,8 @@ import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -60,6 +62,22 @@ class OfficialClientTest {
         factory.setAutomaticRecoveryEnabled(false);
         factory.setTopologyRecoveryEnabled(false);
         return factory;
+    }
+
+    @Test
+    void neitherConsumersNorReturnsShowTheBccThatQueuesKeep() throws Exception {
+        broker.definitions.agree(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
+        String queue = channel.queueDeclare().getQueue();
+        AMQP.BasicProperties blind = new AMQP.BasicProperties.Builder()
+                .headers(Map.of("a", 1, "BCC", List.of(queue)))
+                .build();
+        BlockingQueue<AMQP.BasicProperties> seen = new LinkedBlockingQueue<>();
+        channel.addReturnListener(returned -> seen.add(returned.getProperties()));
+        channel.basicPublish("amq.direct", "", true, blind, new byte[0]);
+        channel.basicPublish("", "", blind, new byte[0]);
+        channel.basicConsume(queue, true, (tag, delivery) -> seen.add(delivery.getProperties()), tag -> {});
+        assertThat(List.of(seen.take(), seen.take()))
+                .allSatisfy(each -> assertThat(each.getHeaders()).containsOnlyKeys("a"));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.BindingOrder;
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.MessageProperties;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -213,6 +214,12 @@ class RoutingTest {
         assertThat(byHeaders(Map.of("a", Double.NaN))).isEmpty();
         assertThat(byHeaders(Map.of("a", new byte[] {1, 2}))).containsExactly("bytes");
         assertThat(byHeaders(Map.of("a", "1"))).isEmpty();
+        assertThat(byHeaders(Map.of("a", "\1\2"))).containsExactly("bytes");
+        declare("h", "headers", null, toQueue("h", "list", "", Map.of("a", List.of(Map.of("b", new byte[] {-1})))));
+        assertThat(byHeaders(Map.of("a", List.of(Map.of("b", new byte[] {-1})))))
+                .containsExactly("list");
+        assertThat(byHeaders(Map.of("a", List.of(Map.of("b", new byte[] {-2})))))
+                .isEmpty();
     }
 
     @Test
@@ -265,6 +272,28 @@ class RoutingTest {
         declareHash(Map.of(), both[0], both[1], toQueue("hash", "c", "1"));
         before.forEach((key, queue) ->
                 assertThat(queues("hash", key).iterator().next()).isIn(queue, "c"));
+    }
+
+    @Test
+    void aHashExchangeHashesTheContentOfBinaryValues() {
+        BindingDefinition[] both = {toQueue("hash", "a", "1"), toQueue("hash", "b", "1")};
+        declareHash(Map.of("hash-header", "id"), both);
+        for (byte i = 0; i < 50; i++) {
+            assertThat(route("hash", Map.of("id", new byte[] {i}), "").queues())
+                    .isEqualTo(route("hash", Map.of("id", "" + (char) i), "").queues());
+            assertThat(route("hash", Map.of("id", List.of(new byte[] {i})), "").queues())
+                    .isEqualTo(route("hash", Map.of("id", List.of(new byte[] {i})), "")
+                            .queues());
+        }
+        declareHash(Map.of("hash-property", "message_id"), both);
+        Set<String> found = new HashSet<>();
+        for (byte i = -1; i > -50; i--) {
+            MessageProperties notUtf8 = MessageProperties.of(new byte[] {0, (byte) 0x80, 1, i});
+            found.addAll(Routing.route(
+                            exchanges.get("hash"), new RoutingKeys(List.of(""), Map.of(), notUtf8), exchanges::get)
+                    .queues());
+        }
+        assertThat(found).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
@@ -377,9 +406,6 @@ class RoutingTest {
                 .contains("invalid message: {unacceptable_type_in_header,\"BCC\",signedint}");
         assertThat(CopyHeaders.fault(Map.of("CC", List.of(1), "BCC", List.of())))
                 .isEmpty();
-        assertThat(CopyHeaders.hasBcc(Map.of("CC", List.of()))).isFalse();
-        assertThat(CopyHeaders.hasBcc(Map.of("BCC", List.of("x"), "CC", List.of("y"))))
-                .isTrue();
     }
 
     @Test

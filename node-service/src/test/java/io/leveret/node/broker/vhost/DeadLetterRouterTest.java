@@ -13,6 +13,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
+import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
@@ -22,6 +23,8 @@ import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.QueueEvent.Reason;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import java.util.ArrayList;
@@ -50,6 +53,7 @@ class DeadLetterRouterTest {
     private final Map<QueueName, StoredQueue> queues = new HashMap<>();
     private final List<Runnable> timers = new ArrayList<>();
     private final List<String> committed = new ArrayList<>();
+    private VirtualHosts vhosts;
     private DeadLetterRouter router;
 
     @BeforeEach
@@ -64,8 +68,7 @@ class DeadLetterRouterTest {
                 return 0;
             }
         };
-        VirtualHosts vhosts =
-                new VirtualHosts(new VhostServices(definitions, this::find, new ManualExecutor(timers), none));
+        vhosts = new VirtualHosts(new VhostServices(definitions, this::find, new ManualExecutor(timers), none));
         router = new DeadLetterRouter(vhosts, definitions, CLOCK);
         declare("target", Map.of());
     }
@@ -109,6 +112,22 @@ class DeadLetterRouterTest {
     }
 
     @Test
+    void aDeadLetterFollowsItsBccKeysWithoutShowingThem() {
+        definitions.agree(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
+        declare("s", Map.of("x-dead-letter-exchange", ""));
+        Message stored = vhosts.find(ROOT)
+                .route(message("s", Map.of("BCC", List.of("target")), null))
+                .message();
+        die(sink("s"), stored, Reason.EXPIRED);
+        assertThat(death(last(), 0)).containsEntry("routing-keys", List.of("s"));
+        assertThat(MessageProperties.of(CopyHeaders.shown(last())).headers()).doesNotContainKey("BCC");
+
+        declare("keyed", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "s"));
+        die(sink("keyed"), stored, Reason.EXPIRED);
+        assertThat(queues.get(QueueName.of("/", "target")).messages).hasSize(1);
+    }
+
+    @Test
     void aDeadLetterDescribesItsDeath() {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
         die(sink("s"), message("s", Map.of("mine", 1, "CC", List.of("x")), "50"), Reason.EXPIRED);
@@ -122,6 +141,8 @@ class DeadLetterRouterTest {
                 .containsEntry("x-first-death-queue", "s")
                 .containsEntry("x-first-death-reason", "expired")
                 .containsEntry("x-first-death-exchange", "")
+                .containsEntry("x-last-death-queue", "s")
+                .containsEntry("x-last-death-reason", "expired")
                 .doesNotContainKey("CC");
         assertThat(death(last(), 0))
                 .containsEntry("count", 1L)

@@ -67,12 +67,18 @@ class DeathHeadersTest {
             byte[] own = Arrays.copyOf(once, once.length - headers.length);
             assertThat(FieldTableCodec.decode(own))
                     .containsOnlyKeys(
-                            "x-death", "x-first-death-reason", "x-first-death-queue", "x-first-death-exchange");
+                            "x-death",
+                            "x-first-death-reason",
+                            "x-first-death-queue",
+                            "x-first-death-exchange",
+                            "x-last-death-reason",
+                            "x-last-death-queue",
+                            "x-last-death-exchange");
         }
     }
 
     @Test
-    void aSecondDeathChangesOnlyTheCount() {
+    void aSecondDeathChangesOnlyTheCountOfItsEntry() {
         byte[] headers = bytes("0161 42ff" + "0162 5300000002c328");
         Message once = die(message(headers), "q", Reason.REJECTED, SAME_KEY);
         Message twice = die(once, "q", Reason.REJECTED, SAME_KEY);
@@ -80,7 +86,8 @@ class DeathHeadersTest {
         int count = new String(expected, StandardCharsets.ISO_8859_1).indexOf("countl") + 6;
         assertThat(expected[count + 7]).isEqualTo((byte) 1);
         expected[count + 7] = 2;
-        assertThat(headers(twice)).isEqualTo(expected);
+        int deaths = new String(expected, StandardCharsets.ISO_8859_1).indexOf("x-death");
+        assertThat(headers(twice)).endsWith(Arrays.copyOfRange(expected, deaths, expected.length));
     }
 
     @Test
@@ -112,7 +119,7 @@ class DeathHeadersTest {
         Message again = die(message, "a", Reason.REJECTED, SAME_KEY);
         byte[] grown = table(bytes("05636f756e74 6c 0000000000000002" + "057175657565 53 00000001 61"
                 + "06726561736f6e 53 00000008 72656a6563746564" + "0178 42ff" + "0179 5300000002c328"));
-        assertThat(headers(again)).isEqualTo(deaths(grown, other));
+        assertThat(headers(again)).endsWith(deaths(grown, other));
     }
 
     @Test
@@ -122,7 +129,7 @@ class DeathHeadersTest {
         Message dead = die(message(deaths(old, other, old, old)), "a", Reason.REJECTED, SAME_KEY);
         byte[] grown = table(bytes("05636f756e74 6c 0000000000000004" + "057175657565 53 00000001 61"
                 + "06726561736f6e 53 00000008 72656a6563746564"));
-        assertThat(headers(dead)).isEqualTo(deaths(grown, other));
+        assertThat(headers(dead)).endsWith(deaths(grown, other));
     }
 
     @ParameterizedTest
@@ -139,7 +146,8 @@ class DeathHeadersTest {
         byte[] headers = bytes("07782d6465617468" + value + "0161 42ff");
         Message dead = die(message(headers), "q", Reason.EXPIRED, SAME_KEY);
         assertThat(headers(dead)).endsWith(bytes("0161 42ff"));
-        assertThat(MessageProperties.of(dead).headers()).containsOnlyKeys("x-death", "a");
+        assertThat(MessageProperties.of(dead).headers())
+                .containsOnlyKeys("x-death", "a", "x-last-death-reason", "x-last-death-queue", "x-last-death-exchange");
         assertThat((List<?>) MessageProperties.of(dead).headers().get("x-death"))
                 .hasSize(1);
     }
@@ -150,7 +158,7 @@ class DeathHeadersTest {
                 die(new Message("x", "r", MessageProperties.NONE, new byte[0], false), "q", Reason.EXPIRED, SAME_KEY);
         assertThat(MessageProperties.of(dead).headers())
                 .containsEntry("x-first-death-exchange", "x")
-                .hasSize(4);
+                .hasSize(7);
     }
 
     private static Message die(Message message, String queue, Reason why, DeadLetterTarget target) {

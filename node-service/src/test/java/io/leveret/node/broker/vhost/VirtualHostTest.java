@@ -122,7 +122,7 @@ class VirtualHostTest extends VhostFixture {
     }
 
     @Test
-    void ccAndBccNameFurtherRoutingKeysAndBccIsRemoved() {
+    void ccAndBccNameFurtherRoutingKeysAndBccIsRemovedWhileOlderNodesMayDeliver() {
         declare("a", "b", "c");
         Routed routed = vhost.route(message("", "a", "CC", List.of("b"), "BCC", List.of("c", "a")));
         assertThat(routed.queues()).hasSize(3);

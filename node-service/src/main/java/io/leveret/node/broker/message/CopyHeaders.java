@@ -1,10 +1,10 @@
-package io.leveret.node.broker.exchange;
+package io.leveret.node.broker.message;
 
-import io.leveret.node.broker.message.FieldTableCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The headers CC and BCC, which hold further routing keys of a message. Consumers do not see BCC. */
@@ -58,10 +58,15 @@ public final class CopyHeaders {
         if (!headers.containsKey(CC) && !headers.containsKey(BCC)) {
             return List.of(routingKey);
         }
-        List<String> keys = new ArrayList<>();
-        keys.add(routingKey);
-        addTexts(headers.get(CC), keys);
+        List<String> keys = shownKeys(routingKey, headers);
         addTexts(headers.get(BCC), keys);
+        return keys;
+    }
+
+    /** The routing key, followed by those in CC. */
+    public static List<String> shownKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
+        List<String> keys = new ArrayList<>(List.of(routingKey));
+        addTexts(headers.get(CC), keys);
         return keys;
     }
 
@@ -74,7 +79,22 @@ public final class CopyHeaders {
         }
     }
 
-    public static boolean hasBcc(Map<String, ? extends @Nullable Object> headers) {
-        return headers.containsKey(BCC);
+    /** The properties as they may leave the broker: without BCC, which queues keep for dead-lettering. */
+    public static byte[] shown(byte[] header) {
+        if (!mayBeIn(header)) {
+            return header;
+        }
+        MessageProperties properties = MessageProperties.of(header);
+        return properties.headers().containsKey(BCC)
+                ? properties.toBuilder().changeHeaders(Set.of(BCC), Map.of()).toBytes()
+                : header;
+    }
+
+    /** The message with its {@link #shown(byte[]) shown} properties. */
+    public static Message shown(Message message) {
+        byte[] header = shown(message.header());
+        return header == message.header()
+                ? message
+                : new Message(message.exchange(), message.routingKey(), header, message.body(), message.isPersistent());
     }
 }
