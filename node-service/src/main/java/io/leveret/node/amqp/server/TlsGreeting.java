@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,8 @@ final class TlsGreeting extends ChannelInboundHandlerAdapter {
             return "the client does not speak TLS";
         } else if (cause instanceof IOException && cause.getMessage() == null) {
             return "the client left";
+        } else if (cause instanceof SslHandshakeTimeoutException) {
+            return cause.getMessage() + ". If this is the Java client with useNio(), see docs/operating/clients.md";
         }
         return String.valueOf(cause.getMessage() == null ? cause : cause.getMessage())
                 .replaceAll("\\p{Cntrl}+", " ");

@@ -44,6 +44,7 @@ class TlsListenerTest {
 
     private final ExecutorService handshakes = Executors.newFixedThreadPool(2);
     private final AtomicReference<SSLContext> context = new AtomicReference<>();
+    private List<String> versions = TlsProtocols.VERSIONS;
     private MemoryBroker broker;
 
     @BeforeAll
@@ -73,7 +74,7 @@ class TlsListenerTest {
                         context::get,
                         asked,
                         loginFrom,
-                        TlsProtocols.VERSIONS,
+                        versions,
                         handshakes)));
     }
 
@@ -116,6 +117,18 @@ class TlsListenerTest {
         broker.user(user);
         broker.definitions.agree(new DefinitionChange.PutPermission(
                 new PermissionDefinition(new UserName(user), new VhostName("/"), ".*", ".*", ".*")));
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // applications still use it
+    void theJavaClientConnectsWithNioIfTheListenerHasOnlyTls12() throws Exception {
+        versions = List.of("TLSv1.2");
+        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.LoginFrom.COMMON_NAME);
+        ConnectionFactory factory = factory(null);
+        factory.useNio();
+        try (Connection connection = factory.newConnection()) {
+            assertThat(connection.createChannel().queueDeclare().getQueue()).startsWith("amq.gen-");
+        }
     }
 
     @Test
