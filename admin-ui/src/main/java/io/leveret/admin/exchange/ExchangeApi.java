@@ -126,6 +126,11 @@ class ExchangeApi {
         Map<String, Object> outcome = Json.object(answer.body());
         // Clients compare the answer with {"routed":true}, so "confirmed" is only added when it is false.
         outcome.remove("confirmed", true);
+        if (outcome.containsKey("confirmed")) {
+            outcome.put("error", "rejected");
+            outcome.put("reason", "Unable to publish message. Check queue limits.");
+            return ResponseEntity.badRequest().body(outcome);
+        }
         return ResponseEntity.status(answer.status()).body(outcome);
     }
 

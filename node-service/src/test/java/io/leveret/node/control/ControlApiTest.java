@@ -151,10 +151,14 @@ class ControlApiTest {
                 200,
                 "{\"routed\":false}",
                 node.ask("POST", "/exchanges/%2F/amq.default/publish", publish.replace("m.q", "nosuch")));
+        expect(404, "no exchange 'nosuch' in vhost '/'", node.ask("POST", "/exchanges/%2F/nosuch/publish", publish));
         expect(
                 400,
-                "404 NOT_FOUND - no exchange 'nosuch' in vhost '/'",
-                node.ask("POST", "/exchanges/%2F/nosuch/publish", publish));
+                "invalid expiration 'soon'",
+                node.ask(
+                        "POST",
+                        "/exchanges/%2F/amq.default/publish",
+                        publish.replace("\"delivery_mode\":2", "\"expiration\":\"soon\"")));
         expect(
                 400,
                 "[\"not_int\",\"delivery_mode\"]",

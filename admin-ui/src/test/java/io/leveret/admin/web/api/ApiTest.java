@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,18 @@ class ApiTest extends AdminTest {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         assertThat(answer.body()).contains(status == 200 ? "\"mirrors_dropped\":" : "nothing was changed");
         assertThat(NODE.changes()).allMatch(each -> each.target().equals("/policies/preview"));
+    }
+
+    @Test
+    void aPublishThatAQueueRefusesIsAnError() throws Exception {
+        NODE.on(
+                "POST /exchanges/%2F/amq.default/publish",
+                request -> FakeNode.json(200, Map.of("routed", true, "confirmed", false)));
+        String body = """
+{"properties":{},"routing_key":"full","payload":"m","payload_encoding":"string"}""";
+        HttpResponse<String> answer = call("POST", "/api/exchanges/%2F/amq.default/publish", "guest:pw", body);
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(answer.body()).contains("Check queue limits", "\"confirmed\":false");
     }
 
     @Test

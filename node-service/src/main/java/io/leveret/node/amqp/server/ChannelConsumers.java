@@ -103,11 +103,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
             }
             return;
         }
-        Optional<String> fault =
-                ConsumerArguments.fault(method.arguments(), context.queue(name).toString());
-        if (fault.isPresent()) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, fault.get());
-        }
+
         QueueHandle known = context.vhost().findQueue(name, context.owner());
         if (known != null) {
             subscribe(known, tag, method);
@@ -117,6 +113,11 @@ final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     private void subscribe(QueueHandle queue, String tag, BasicMethod.Consume method) {
+        Optional<String> fault =
+                ConsumerArguments.fault(method.arguments(), queue.name().toString());
+        if (fault.isPresent()) {
+            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, fault.get());
+        }
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/" + tag,
                 tag,

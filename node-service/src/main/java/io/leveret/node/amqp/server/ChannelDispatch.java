@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.amqp.wire.AccessMethod;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
@@ -146,6 +147,11 @@ record ChannelDispatch(
         if (!method.isNoWait()) {
             channel.send(new ConfirmMethod.SelectOk());
         }
+    }
+
+    @Override
+    public void onAccessRequest(AccessMethod.Request method) {
+        channel.send(new AccessMethod.RequestOk(1));
     }
 
     @Override

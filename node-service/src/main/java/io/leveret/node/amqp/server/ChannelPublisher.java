@@ -263,18 +263,9 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
                     ReplyCode.PRECONDITION_FAILED,
                     "user_id property set to '" + user + "' but authenticated user was '" + login + "'");
         }
-        String expiration = properties.expiration();
-        if (expiration != null) {
-            String fault = Expiration.faultOf(expiration);
-            if (fault != null) {
-                throw AmqpException.channel(
-                        ReplyCode.PRECONDITION_FAILED, "invalid expiration '" + expiration + "': " + fault);
-            }
-        }
-        int deliveryMode = properties.deliveryMode();
-        if (deliveryMode == 0 || deliveryMode > 2) {
-            throw AmqpException.channel(
-                    ReplyCode.PRECONDITION_FAILED, "invalid message: {delivery_mode_unknown," + deliveryMode + "}");
+        String fault = Expiration.fault(properties);
+        if (fault != null) {
+            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, fault);
         }
     }
 

@@ -163,11 +163,8 @@ final class ContentAssembler implements BodyBudget.BodyListener {
             throw AmqpException.connection(ReplyCode.SYNTAX_ERROR, String.valueOf(e.getMessage()))
                     .at(BasicMethod.CLASS_ID, 40);
         }
-        int deliveryMode = index.octet(Property.DELIVERY_MODE);
-        isPersistent = deliveryMode == 2;
-        isPlain = deliveryMode <= 2
-                && deliveryMode != 0
-                && !index.has(Property.EXPIRATION)
+        isPersistent = index.octet(Property.DELIVERY_MODE) == 2;
+        isPlain = !index.has(Property.EXPIRATION)
                 && !index.has(Property.USER_ID)
                 && !index.has(Property.HEADERS)
                 && !DirectReplies.isAskedFor(index);

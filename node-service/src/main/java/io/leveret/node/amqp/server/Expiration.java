@@ -1,15 +1,22 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.broker.message.MessageProperties;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the expiration property: a whole number of milliseconds, ten years at most. */
-final class Expiration {
+public final class Expiration {
     private static final BigInteger MAX = BigInteger.valueOf(315_360_000_000L);
 
     private Expiration() {}
 
-    /** The fault of an expiration, in RabbitMQ's words; null when it is valid. */
+    /** The fault of a message's expiration, in RabbitMQ's words; null when it is valid or absent. */
+    public static @Nullable String fault(MessageProperties properties) {
+        String text = properties.expiration();
+        String fault = text == null ? null : faultOf(text);
+        return fault == null ? null : "invalid expiration '" + text + "': " + fault;
+    }
+
     static @Nullable String faultOf(String text) {
         boolean isSigned = !text.isEmpty() && (text.charAt(0) == '-' || text.charAt(0) == '+');
         int start = isSigned ? 1 : 0;

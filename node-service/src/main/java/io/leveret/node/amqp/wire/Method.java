@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 public sealed interface Method
         permits ConnectionMethod,
                 ChannelMethod,
+                AccessMethod,
                 ExchangeMethod,
                 QueueMethod,
                 BasicMethod,

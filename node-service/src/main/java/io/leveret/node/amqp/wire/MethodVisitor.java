@@ -61,6 +61,8 @@ public interface MethodVisitor {
 
     void onConfirmSelect(ConfirmMethod.Select method);
 
+    void onAccessRequest(AccessMethod.Request method);
+
     void onTxSelect(TxMethod.Select method);
 
     void onTxCommit(TxMethod.Commit method);

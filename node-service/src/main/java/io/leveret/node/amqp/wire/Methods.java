@@ -13,6 +13,7 @@ final class Methods {
             case ExchangeMethod.CLASS_ID -> readExchange(id, in);
             case ChannelMethod.CLASS_ID -> readChannel(id, in);
             case ConnectionMethod.CLASS_ID -> readConnection(id, in);
+            case AccessMethod.CLASS_ID -> readAccess(id, in);
             case ConfirmMethod.CLASS_ID -> readConfirm(id, in);
             case TxMethod.CLASS_ID -> readTx(id);
             case ReplicationMethod.CLASS_ID -> readReplication(id, in);
@@ -102,6 +103,14 @@ final class Methods {
             case ConnectionMethod.Unblocked.ID -> new ConnectionMethod.Unblocked();
             case ConnectionMethod.UpdateSecret.ID -> ConnectionMethod.UpdateSecret.read(in);
             case ConnectionMethod.UpdateSecretOk.ID -> new ConnectionMethod.UpdateSecretOk();
+            default -> throw unknown(id);
+        };
+    }
+
+    private static AccessMethod readAccess(int id, MethodReader in) {
+        return switch (id) {
+            case AccessMethod.Request.ID -> AccessMethod.Request.read(in);
+            case AccessMethod.RequestOk.ID -> new AccessMethod.RequestOk(in.shortInt());
             default -> throw unknown(id);
         };
     }

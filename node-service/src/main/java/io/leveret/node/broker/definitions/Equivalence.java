@@ -2,12 +2,13 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
-import java.math.BigDecimal;
+import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,14 +37,34 @@ public final class Equivalence {
             "x-single-active-consumer",
             QUEUE_TYPE,
             "x-quorum-initial-group-size",
-            "x-max-age",
-            "x-stream-max-segment-size-bytes",
-            "x-initial-cluster-size",
             "x-queue-leader-locator",
             "x-queue-master-locator",
             "x-delivery-limit");
 
+    private static final Set<String> NOT_FOR_CLASSIC_QUEUES = Set.of(
+            "x-delivery-limit",
+            "x-initial-cluster-size",
+            "x-max-age",
+            "x-max-in-memory-bytes",
+            "x-max-in-memory-length",
+            "x-queue-leader-locator",
+            "x-quorum-initial-group-size",
+            "x-stream-max-segment-size-bytes");
+    private static final Set<String> NOT_FOR_QUORUM_QUEUES = Set.of(
+            "x-initial-cluster-size",
+            "x-max-age",
+            "x-max-priority",
+            "x-queue-master-locator",
+            "x-queue-mode",
+            "x-queue-version",
+            "x-stream-max-segment-size-bytes");
+
     private Equivalence() {}
+
+    /** The arguments that only other types of queues have. */
+    public static Set<String> foreignArguments(boolean isQuorum) {
+        return isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES;
+    }
 
     /** The first difference as the text of a 406 error; null if the declaration fits. The owner is not compared. */
     public static @Nullable String difference(QueueDefinition current, QueueDefinition asked) {
@@ -53,7 +74,9 @@ public final class Equivalence {
             difference = flag("auto_delete", what, current.isAutoDelete(), asked.isAutoDelete());
         }
         for (int i = 0; difference == null && i < QUEUE_ARGUMENTS.size(); i++) {
-            difference = argument(QUEUE_ARGUMENTS.get(i), what, current.arguments(), asked.arguments());
+            if (!foreignArguments(current.isQuorum()).contains(QUEUE_ARGUMENTS.get(i))) {
+                difference = argument(QUEUE_ARGUMENTS.get(i), what, current.arguments(), asked.arguments());
+            }
         }
         return difference;
     }
@@ -99,7 +122,9 @@ public final class Equivalence {
     }
 
     private static String described(@Nullable Object value) {
-        return value == null ? "none" : "the value '" + text(value) + "' of type '" + typeName(value) + "'";
+        return value == null
+                ? "none"
+                : "the value '" + text(value) + "' of type '" + FieldTableCodec.typeName(value) + "'";
     }
 
     /** The metadata keep a refusal, so its text has nothing that differs between nodes: no address and no time zone. */
@@ -133,42 +158,5 @@ public final class Equivalence {
 
     private static boolean isInteger(@Nullable Object value) {
         return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte;
-    }
-
-    private static String typeName(Object value) {
-        if (value instanceof String) {
-            return "longstr";
-        }
-        if (value instanceof Boolean) {
-            return "bool";
-        }
-        if (value instanceof Long) {
-            return "long";
-        }
-        if (value instanceof Integer) {
-            return "signedint";
-        }
-        if (value instanceof Short) {
-            return "short";
-        }
-        if (value instanceof Byte) {
-            return "byte";
-        }
-        if (value instanceof Double) {
-            return "double";
-        }
-        if (value instanceof Float) {
-            return "float";
-        }
-        if (value instanceof BigDecimal) {
-            return "decimal";
-        }
-        if (value instanceof Date) {
-            return "timestamp";
-        }
-        if (value instanceof byte[]) {
-            return "binary";
-        }
-        return value instanceof List ? "array" : "table";
     }
 }

@@ -40,8 +40,7 @@ final class ExchangeDeclarations {
     CompletionStage<Void> declare(ExchangeDefinition asked, @Nullable RuntimeException ifNew) {
         ExchangeDefinition exchange = withoutLineBreaks(asked);
         if (!Exchange.isKnownType(exchange.type())) {
-            String word = exchange.type().startsWith("x-") ? "unknown" : "invalid";
-            return refused(BrokerException.Kind.COMMAND_INVALID, word + " exchange type '" + exchange.type() + "'");
+            return refused(BrokerException.Kind.PRECONDITION_FAILED, "unknown exchange type '" + exchange.type() + "'");
         }
         if (exchange.name().value().isEmpty()) {
             return refused(BrokerException.Kind.ACCESS_REFUSED, ON_DEFAULT);

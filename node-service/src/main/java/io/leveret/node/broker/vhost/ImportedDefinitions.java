@@ -4,6 +4,7 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.Equivalence;
 import io.leveret.node.broker.exchange.Exchange;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,13 +16,13 @@ public final class ImportedDefinitions {
 
     /**
      * What is wrong with a queue, as a sentence; empty if it can be created. Arguments of another type of queue are
-     * no fault: some versions of RabbitMQ accept them, and clients will declare the queue with them again.
+     * no fault: some versions of RabbitMQ accept them, and clients will declare the queue with them again. Nor is an auto-delete quorum queue, which
+     * release 0.3.0 accepted.
      */
     public static Optional<String> fault(QueueDefinition queue) {
         Map<String, Object> own = new HashMap<>(queue.arguments());
-        own.keySet().removeAll(QueueArguments.notFor(queue.isQuorum()));
-        return QueueArguments.fault(
-                new QueueDefinition(queue.name(), queue.isDurable(), false, queue.isAutoDelete(), own));
+        own.keySet().removeAll(Equivalence.foreignArguments(queue.isQuorum()));
+        return QueueArguments.fault(new QueueDefinition(queue.name(), queue.isDurable(), false, false, own));
     }
 
     /** What is wrong with an exchange, as a sentence; empty if it can be created. */

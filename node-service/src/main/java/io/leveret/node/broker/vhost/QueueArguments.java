@@ -4,13 +4,13 @@ import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.Equivalence;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,36 +25,20 @@ final class QueueArguments {
 
     private static final Map<String, Rule> RULES = rules();
 
-    private static final Set<String> NOT_FOR_CLASSIC_QUEUES = Set.of(
-            "x-delivery-limit",
-            "x-initial-cluster-size",
-            "x-max-age",
-            "x-max-in-memory-bytes",
-            "x-max-in-memory-length",
-            "x-queue-leader-locator",
-            "x-quorum-initial-group-size",
-            "x-stream-max-segment-size-bytes");
-    private static final Set<String> NOT_FOR_QUORUM_QUEUES = Set.of(
-            "x-initial-cluster-size",
-            "x-max-age",
-            "x-max-priority",
-            "x-queue-master-locator",
-            "x-queue-mode",
-            "x-queue-version",
-            "x-stream-max-segment-size-bytes");
-
     private QueueArguments() {}
 
     /** What is wrong with a queue that is to be created, as a sentence; empty if it can be. */
     static Optional<String> fault(QueueDefinition queue) {
-        return quorumFault(queue).or(() -> fault(queue.name(), queue.arguments()));
+        return fault(queue.name(), queue.arguments()).or(() -> quorumFault(queue));
     }
 
     private static Optional<String> quorumFault(QueueDefinition queue) {
         if (!queue.isQuorum()) {
             return Optional.empty();
         }
-        String property = queue.isExclusive() ? "exclusive-owner" : !queue.isDurable() ? "non-durable" : "";
+        String property = queue.isAutoDelete()
+                ? "auto-delete"
+                : queue.isExclusive() ? "exclusive-owner" : !queue.isDurable() ? "non-durable" : "";
         return property.isEmpty()
                 ? Optional.empty()
                 : Optional.of("invalid property '" + property + "' for queue " + queue.name());
@@ -97,16 +81,11 @@ final class QueueArguments {
             return Optional.empty(); // the type itself is wrong
         }
         return arguments.keySet().stream()
-                .filter(notFor(isQuorum)::contains)
+                .filter(Equivalence.foreignArguments(isQuorum)::contains)
                 .sorted()
                 .findFirst()
                 .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type rabbit_"
                         + (isQuorum ? "quorum" : "classic") + "_queue");
-    }
-
-    /** The arguments that only other types of queues have. */
-    static Set<String> notFor(boolean isQuorum) {
-        return isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES;
     }
 
     private static Map<String, Rule> rules() {

@@ -1,23 +1,31 @@
 package io.leveret.node.control.http;
 
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /** Reads and writes the JSON of the control API. */
 public final class Json {
     public static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .addModule(new SimpleModule().addSerializer(byte[].class, new BytesAsText()))
             .build();
 
     private Json() {}
@@ -81,7 +89,22 @@ public final class Json {
         return Collections.unmodifiableMap(map);
     }
 
+    /** A binary value of a field table, as RabbitMQ shows it. */
     public static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            return "Not UTF-8, base64 is: " + Base64.getEncoder().encodeToString(bytes);
+        }
+    }
+
+    private static final class BytesAsText extends ValueSerializer<byte[]> {
+        @Override
+        public void serialize(byte[] value, JsonGenerator out, SerializationContext context) {
+            out.writeString(text(value));
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.PublishAnswer;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.FetchedMessage;
+import io.leveret.node.amqp.server.Expiration;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
@@ -84,6 +85,10 @@ public final class MessageResource {
         JsonNode body = request.json();
         byte[] header = JsonProperties.toBytes(body.path("properties"));
         checkUser(request.user(), header);
+        String fault = Expiration.fault(MessageProperties.of(header));
+        if (fault != null) {
+            throw asTold(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, fault));
+        }
         byte[] bytes = bytes(payload, body.path("payload_encoding").asString("string"));
         checkSize("message size", bytes.length, resources.scope().messageBytesMax());
         checkSize("size of the properties", header.length, HEADER_BYTES_MAX);
@@ -152,7 +157,9 @@ public final class MessageResource {
         try {
             return vhost.route(message);
         } catch (BrokerException e) {
-            throw asTold(e);
+            throw e.kind() == BrokerException.Kind.NOT_FOUND
+                    ? new ControlRefusal(404, "not_found", String.valueOf(e.getMessage()))
+                    : asTold(e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.leveret.node.amqp.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.amqp.wire.AccessMethod;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -72,6 +73,11 @@ class ProtocolTest {
             }
             assertThat(seen).isEqualTo(expected);
         }
+    }
+
+    @Test
+    void anOldClientGetsItsTicket() throws IOException {
+        assertAnswer("RequestOk[ticket=1]", new AccessMethod.Request("/data"));
     }
 
     @Test

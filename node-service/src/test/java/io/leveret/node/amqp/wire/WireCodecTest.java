@@ -50,7 +50,7 @@ class WireCodecTest {
     void everyMethodIsDecodedAsItWasEncoded() throws ReflectiveOperationException {
         Random random = new Random(1);
         List<Class<?>> records = allMethods();
-        assertThat(records).hasSize(65);
+        assertThat(records).hasSize(67);
         for (Class<?> type : records) {
             for (int i = 0; i < 20; i++) {
                 Method method = random(type, random);

@@ -23,10 +23,12 @@ class ExchangeDeclarationsTest extends VhostFixture {
                 Kind.PRECONDITION_FAILED,
                 "inequivalent arg 'type' for exchange 'e' in vhost '/': received 'topic' but current is 'direct'");
         assertRefused(
-                vhost.declareExchange(exchange("b", "bogus")), Kind.COMMAND_INVALID, "invalid exchange type 'bogus'");
+                vhost.declareExchange(exchange("b", "bogus")),
+                Kind.PRECONDITION_FAILED,
+                "unknown exchange type 'bogus'");
         assertRefused(
                 vhost.declareExchange(exchange("b", "x-random")),
-                Kind.COMMAND_INVALID,
+                Kind.PRECONDITION_FAILED,
                 "unknown exchange type 'x-random'");
         assertRefused(
                 vhost.declareExchange(exchange("amq.mine", "direct")),

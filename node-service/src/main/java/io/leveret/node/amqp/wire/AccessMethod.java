@@ -1,0 +1,50 @@
+package io.leveret.node.amqp.wire;
+
+import io.netty.buffer.ByteBuf;
+
+/** The methods of class access. AMQP 0-9-1 has dropped them, but clients that began with 0-8 still ask for a ticket. */
+public sealed interface AccessMethod extends Method {
+    int CLASS_ID = 30;
+
+    /** Client: asks for a ticket. */
+    record Request(String realm) implements AccessMethod {
+        static final int ID = (CLASS_ID << 16) | 10;
+
+        static Request read(MethodReader in) {
+            String realm = in.shortString();
+            in.octet(); // the wanted rights
+            return new Request(realm);
+        }
+
+        @Override
+        public int id() {
+            return ID;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            Fields.writeShortString(out, realm);
+            out.writeByte(0);
+        }
+
+        @Override
+        public void accept(MethodVisitor visitor) {
+            visitor.onAccessRequest(this);
+        }
+    }
+
+    /** Server: a ticket, which grants nothing and is never checked. */
+    record RequestOk(int ticket) implements AccessMethod {
+        static final int ID = (CLASS_ID << 16) | 11;
+
+        @Override
+        public int id() {
+            return ID;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeShort(ticket);
+        }
+    }
+}
