@@ -195,7 +195,7 @@ class ControlApiTest {
         expect(201, node.ask("PUT", "/exchanges/%2F/h.ex", "{\"type\":\"topic\",\"durable\":true}"));
         expect(204, node.ask("PUT", "/exchanges/%2F/h.ex", "{\"type\":\"topic\",\"durable\":true}"));
         expect(400, "inequivalent arg 'type'", node.ask("PUT", "/exchanges/%2F/h.ex", "{\"type\":\"fanout\"}"));
-        expect(400, "invalid exchange type 'bogus'", node.ask("PUT", "/exchanges/%2F/h.e2", "{\"type\":\"bogus\"}"));
+        expect(400, "unknown exchange type 'bogus'", node.ask("PUT", "/exchanges/%2F/h.e2", "{\"type\":\"bogus\"}"));
         expect(201, node.ask("PUT", "/queues/%2F/b.q", "{}"));
         Reply bound = node.ask("POST", "/bindings/%2F/e/h.ex/q/b.q", "{\"routing_key\":\"a.#\",\"arguments\":{}}");
         expect(201, bound);
