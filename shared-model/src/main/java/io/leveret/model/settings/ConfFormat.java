@@ -11,6 +11,9 @@ final class ConfFormat {
     private static final Pattern INCLUDE = Pattern.compile("include\\s+([^=\\s]\\S*)(\\s+#.*)?");
     private static final Pattern QUOTED = Pattern.compile("'([^']*)'\\s*(#.*)?");
 
+    /** Double quotes, and what a web page or a word processor leaves around a value. */
+    private static final Pattern PASTED = Pattern.compile("[\"“„‘].*[\"”“’]|\\h.*|.*\\h");
+
     private ConfFormat() {}
 
     /**
@@ -50,6 +53,9 @@ final class ConfFormat {
             if (value.isEmpty()) {
                 faults.add(place + " " + key + ": no value");
             } else {
+                if (!parts.group(2).startsWith("'") && PASTED.matcher(value).matches()) {
+                    warnings.add(place + " " + key + ": the quotes or no-break spaces around the value are part of it. Only single quotes are removed");
+                }
                 into.add(new Setting(place, key, value));
             }
         }

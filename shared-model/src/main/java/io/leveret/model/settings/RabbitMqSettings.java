@@ -87,7 +87,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
             names.plugins(plugins);
         }
         boolean isLongName =
-                environment.getOrDefault("RABBITMQ_USE_LONGNAME", "").equals("true");
+                Variables.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
         Discovery discovery = new Discovery(host, isLongName, remarks);
         new Translation(variables, remarks, discovery).translate(settings);
         identify(environment, variables, discovery);

@@ -162,8 +162,8 @@ final class Variables {
         }
     }
 
-    private static boolean isYes(String value) {
-        return value.equals("yes") || value.equals("true") || value.equals("1");
+    static boolean isYes(String value) {
+        return value.strip().matches("(?i)yes|true|1");
     }
 
     private @Nullable String first(String name, String other) {

@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -237,5 +238,22 @@ class SettingsMeaningTest {
                         " tea=#1",
                         List.of("monitoring", "policymaker"),
                         new PermissionDefinition(new UserName("app"), shop, ".*", ".*", "^a")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "TRUE", "yes", "1"})
+    void longNamesAreSwitchedOnByEachWordForYes(String word) throws IOException {
+        write("rabbitmq-env.conf", "USE_LONGNAME=" + word);
+
+        assertThat(read()).containsEntry("LEVERET_NODE_NAME", "rabbit@mq1.example.test");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"tea\"", "‘tea’", "\u00a0tea", "tea\u00a0"})
+    void whatWasPastedAroundAValueStaysAndIsPointedOut(String value) throws IOException {
+        write(CONF, "default_pass = " + value);
+
+        assertThat(read()).containsEntry(PASSWORD, value);
+        assertThat(RabbitMqSettings.read(environment, "mq1").remarks()).singleElement().asString().contains("rabbitmq.conf:1 default_pass", "part of it");
     }
 }
