@@ -54,7 +54,9 @@ final class ConfFormat {
                 faults.add(place + " " + key + ": no value");
             } else {
                 if (!parts.group(2).startsWith("'") && PASTED.matcher(value).matches()) {
-                    warnings.add(place + " " + key + ": the quotes or no-break spaces around the value are part of it. Only single quotes are removed");
+                    warnings.add(
+                            place + " " + key
+                                    + ": the quotes or no-break spaces around the value are part of it. Only single quotes are removed");
                 }
                 into.add(new Setting(place, key, value));
             }

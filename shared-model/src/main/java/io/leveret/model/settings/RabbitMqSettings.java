@@ -86,8 +86,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         if (plugins != null) {
             names.plugins(plugins);
         }
-        boolean isLongName =
-                Variables.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
+        boolean isLongName = Variables.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
         Discovery discovery = new Discovery(host, isLongName, remarks);
         new Translation(variables, remarks, discovery).translate(settings);
         identify(environment, variables, discovery);

@@ -1,6 +1,5 @@
 package io.leveret.model.settings;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file means what it means to RabbitMQ 3.13.7, or stops the start. */
 class SettingsMeaningTest {
@@ -254,6 +254,9 @@ class SettingsMeaningTest {
         write(CONF, "default_pass = " + value);
 
         assertThat(read()).containsEntry(PASSWORD, value);
-        assertThat(RabbitMqSettings.read(environment, "mq1").remarks()).singleElement().asString().contains("rabbitmq.conf:1 default_pass", "part of it");
+        assertThat(RabbitMqSettings.read(environment, "mq1").remarks())
+                .singleElement()
+                .asString()
+                .contains("rabbitmq.conf:1 default_pass", "part of it");
     }
 }

@@ -19,8 +19,10 @@ import io.leveret.node.control.resource.VhostResource;
 import io.leveret.node.control.scope.NewVhosts;
 import io.leveret.node.runtime.Randomness;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -82,6 +84,7 @@ final class ImportedAccess {
         plan.add(entry, new DefinitionChange.PutUser(withKnownHash(user, entry.optional("password"))));
         limits.forEach(
                 (limit, value) -> plan.addPart(entry, new DefinitionChange.SetUserLimit(name, limit, (Long) value)));
+        user.tags().forEach(tag -> noteIfMistyped(entry, tag));
         if (user.passwordHash().isEmpty()) {
             return;
         }
@@ -89,6 +92,16 @@ final class ImportedAccess {
             entry.note("no password will match, because the hash is not one of " + user.hashingAlgorithm());
         } else if (user.hashingAlgorithm().equals(PasswordHash.MD5)) {
             entry.note("MD5 is weak: give this user a new password");
+        }
+    }
+
+    /** Any text may be a tag, so a mistyped one would silently give no rights. */
+    private static void noteIfMistyped(ImportEntry entry, String tag) {
+        String plain = Normalizer.normalize(tag, Normalizer.Form.NFKC)
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z]", "");
+        if (!plain.equals(tag) && plain.matches("administrator|monitoring|policymaker|management|impersonator")) {
+            entry.note("the tag '" + tag + "' gives no rights. Did you mean " + plain + "?");
         }
     }
 

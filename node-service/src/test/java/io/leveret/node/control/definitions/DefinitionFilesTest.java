@@ -204,6 +204,15 @@ class DefinitionFilesTest {
     }
 
     @Test
+    void aMistypedTagIsPointedOut() throws Exception {
+        assertThat(load("{'users': [{'name': 'a', 'password': 'p', 'tags': ['Administrator ', 'ours', 'monitoring']}]}")
+                        .remarks())
+                .singleElement()
+                .asString()
+                .contains("Did you mean administrator?");
+    }
+
+    @Test
     void usersKeepTheirPasswords() throws Exception {
         assertThat(load("11-passwords").remarks()).hasSize(2).allMatch(line -> line.contains("MD5 is weak"));
         load("06-byte-order-mark");
