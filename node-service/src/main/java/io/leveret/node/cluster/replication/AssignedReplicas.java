@@ -32,6 +32,7 @@ final class AssignedReplicas {
     private final NodeName self;
     private final ReplicaContext context;
     private final ReplicaRegistry replicas;
+    private final EarlyHellos early;
     private final List<ReplicaLoop> loops;
     private final PolicyMatchers policies = new PolicyMatchers(LOG::warn);
     /** Replicas that were read back from the journal and are not open yet, by generation. */
@@ -44,7 +45,8 @@ final class AssignedReplicas {
     /** The majority of a quorum queue depends on it. */
     private int dataNodes;
 
-    AssignedReplicas(ReplicaContext context, ReplicaRegistry replicas, List<ReplicaLoop> loops) {
+    AssignedReplicas(ReplicaContext context, ReplicaRegistry replicas, EarlyHellos early, List<ReplicaLoop> loops) {
+        this.early = early;
         this.self = context.store.localNode();
         this.context = context;
         this.replicas = replicas;
@@ -130,6 +132,9 @@ final class AssignedReplicas {
         LocalReplica placed = replica == null ? open(placement, assigned, image) : replica;
         ReplicaSet set = sets.of(placement);
         placed.executor().execute(() -> placed.placement(set));
+        if (replica == null) {
+            placed.executor().execute(() -> early.passTo(placed));
+        }
     }
 
     private void close(LocalReplica replica, boolean isDeleted) {

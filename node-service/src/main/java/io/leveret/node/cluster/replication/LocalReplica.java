@@ -47,6 +47,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private long lastHello;
     private boolean isClosed;
     private volatile boolean isLeading;
+    private volatile boolean isPlaced;
 
     /**
      * What a replica begins with.
@@ -136,11 +137,17 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return isLeading;
     }
 
+    /** Whether it has had its first placement, before which it would ignore other replicas. Any thread. */
+    boolean isPlaced() {
+        return isPlaced;
+    }
+
     // ---- metadata
 
     /** Newer metadata of this queue, which contains this replica. */
     void placement(ReplicaSet next) {
         parts.executor().assertInside();
+        isPlaced = true;
         if (isClosed || !parts.peers().update(next)) {
             return;
         }

@@ -98,10 +98,11 @@ public final class LocalReplicas {
         this.loops = dependencies.loops().stream()
                 .map(each -> new ReplicaLoop(each, journal))
                 .toList();
-        this.assigned = new AssignedReplicas(context, replicas, loops);
+        EarlyHellos early = new EarlyHellos(replicas);
+        this.assigned = new AssignedReplicas(context, replicas, early, loops);
         this.nodeUp = new NodeUpProposal(store, executor, dependencies.role(), this::serve);
         this.moves = new PlannedMoveRequests(replicas, store, transport, executor);
-        ReplicationService service = new ReplicationService(replicas, context);
+        ReplicationService service = new ReplicationService(replicas, early, context);
         transport.register(PeerServiceId.REPLICAS, service);
         transport.listen(service);
         journal.addDurableListener(position -> loops.forEach(ReplicaLoop::durable));

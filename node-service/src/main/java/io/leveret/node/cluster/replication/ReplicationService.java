@@ -9,6 +9,7 @@ import io.leveret.node.cluster.replication.core.ReplicaMessageCodec;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the messages between replicas on different nodes from the link's executor to the replica's, in order, and
@@ -20,11 +21,13 @@ final class ReplicationService implements PeerService, PeerListener {
     private final ConcurrentLinkedQueue<Held> held = new ConcurrentLinkedQueue<>();
 
     private final ReplicaRegistry replicas;
+    private final EarlyHellos early;
     private final ReplicaContext context;
 
     private record Held(PeerLink link, PeerClass trafficClass, int bytes) {}
 
-    ReplicationService(ReplicaRegistry replicas, ReplicaContext context) {
+    ReplicationService(ReplicaRegistry replicas, EarlyHellos early, ReplicaContext context) {
+        this.early = early;
         this.replicas = replicas;
         this.context = context;
         context.journal.addRelievedListener(this::relieved);
@@ -38,15 +41,15 @@ final class ReplicationService implements PeerService, PeerListener {
     @Override
     public void received(PeerLink link, PeerClass trafficClass, ByteBuffer in) {
         int bytes = in.remaining();
-        LocalReplica replica = replicas.find(in.getLong());
+        long incarnation = in.getLong();
         int node = context.numbers().number(link.peer());
-        if (replica == null || node == NodeNumbers.UNKNOWN) {
+        LocalReplica replica = node == NodeNumbers.UNKNOWN ? null : receiver(incarnation, link, node, in);
+        if (replica == null) {
             // The metadata that opens the replica is on its way. The other side repeats the message.
             link.release(trafficClass, bytes);
             return;
         }
-        ReplicaMessage message =
-                ReplicaMessageCodec.decode(in.array(), in.arrayOffset() + in.position(), in.remaining());
+        ReplicaMessage message = decode(in);
         SerialExecutor here = link.executor();
         if (here == replica.executor().loop()) {
             replica.executor().run(() -> replica.fromReplica(link, node, message));
@@ -58,6 +61,20 @@ final class ReplicationService implements PeerService, PeerListener {
                 release(link, trafficClass, bytes);
             });
         }
+    }
+
+    private @Nullable LocalReplica receiver(long incarnation, PeerLink link, int node, ByteBuffer in) {
+        LocalReplica replica = replicas.find(incarnation);
+        if ((replica == null || !replica.isPlaced())
+                && in.remaining() <= EarlyHellos.FRAME_BYTES_MAX
+                && decode(in) instanceof ReplicaMessage.Hello hello) {
+            return early.keep(incarnation, link, node, hello);
+        }
+        return replica;
+    }
+
+    private static ReplicaMessage decode(ByteBuffer in) {
+        return ReplicaMessageCodec.decode(in.array(), in.arrayOffset() + in.position(), in.remaining());
     }
 
     /**

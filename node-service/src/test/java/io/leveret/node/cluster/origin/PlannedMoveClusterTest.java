@@ -63,6 +63,32 @@ class PlannedMoveClusterTest {
     }
 
     @Test
+    void aMirrorNeedNotRepeatAHelloThatCameBeforeItsLeaderKnewOfTheQueue() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+            cluster.kill("b");
+            cluster.tickMillis = TimeUnit.HOURS.toMillis(1);
+            cluster.start("b");
+            cluster.link("b", "a");
+            cluster.declare("known", "a", "b");
+            TestPublisher overTheLink = cluster.node("b").publisher("known", 0);
+            cluster.awaitHeld(0, "known", "a", "b");
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            cluster.node("a").hearNothingUntil(told);
+
+            cluster.declare("q", "a", "b");
+            cluster.awaitHeld(0, "q", "b");
+            overTheLink.publish(1, "behind the Hello", true);
+            await().until(() -> overTheLink.confirmed.size() == 1);
+            told.complete(true);
+
+            TestPublisher publisher = cluster.node("a").publisher("q", 0);
+            publisher.publish(1, "m", true);
+            await().until(() -> publisher.confirmed.size() == 1);
+            assertThat(cluster.placement("q").inSync()).hasSize(2);
+        }
+    }
+
+    @Test
     void aMirrorNeedNotRepeatAHelloThatCameBeforeItsLeaderKnewOfTheMove() throws Exception {
         try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
             cluster.kill("a");
