@@ -2,14 +2,11 @@ package io.leveret.admin.web;
 
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
-import java.io.IOException;
 import java.util.regex.Pattern;
-import org.apache.catalina.connector.Request;
-import org.apache.catalina.connector.Response;
-import org.apache.catalina.valves.ValveBase;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.valves.rewrite.RewriteValve;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
@@ -39,21 +36,38 @@ public class PathPrefix {
         };
     }
 
-    /** As in RabbitMQ, the root leads to the prefix. */
+    /** As in RabbitMQ, the root leads to the prefix. Health checks answer there too, because containers ask without knowing the prefix. */
     @Bean
-    WebServerFactoryCustomizer<TomcatServletWebServerFactory> rootRedirect(
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> outsideThePrefix(
             @Value("${server.servlet.context-path:}") String prefix) {
-        return factory -> factory.addEngineValves(new ValveBase(true) {
-            @Override
-            public void invoke(Request request, Response response) throws IOException, ServletException {
-                if (request.getContext() == null && !response.isError() && "/".equals(request.getRequestURI())) {
-                    response.setStatus(Response.SC_MOVED_PERMANENTLY);
-                    response.setHeader("Location", prefix + "/");
-                } else {
-                    getNext().invoke(request, response);
-                }
+        return factory -> {
+            if (!prefix.isEmpty()) {
+                factory.addEngineValves(new Rewrites("""
+                        RewriteRule ^/$ %1$s/ [R=301,L]
+                        RewriteRule ^(/actuator/health[/a-z]*)$ %1$s$1 [L]
+                        """.formatted(prefix)));
             }
-        });
+        };
+    }
+
+    /** Tomcat takes rules only once the valve has started. */
+    private static final class Rewrites extends RewriteValve {
+        private final String text;
+
+        Rewrites(String text) {
+            this.text = text;
+        }
+
+        @Override
+        @SuppressWarnings("IllegalCatch") // the method declares nothing narrower
+        protected void startInternal() throws LifecycleException {
+            super.startInternal();
+            try {
+                setConfiguration(text);
+            } catch (Exception e) {
+                throw new LifecycleException(e);
+            }
+        }
     }
 
     /** Spring's filter for this header also believes {@code X-Forwarded-For}, with which anybody could be a loopback user. */

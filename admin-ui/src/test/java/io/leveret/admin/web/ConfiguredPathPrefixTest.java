@@ -16,8 +16,9 @@ class ConfiguredPathPrefixTest extends PathPrefixTest {
     }
 
     @Test
-    void onlyTheRootAnswersOutsideThePrefix() throws Exception {
+    void onlyTheRootAndHealthChecksAnswerOutsideThePrefix() throws Exception {
         assertThat(target(send("/", null))).isEqualTo("/mq/");
+        assertThat(send("/actuator/health/readiness", null).body()).contains("\"UP\"");
         assertThat(send("/api/overview", null).statusCode()).isEqualTo(404);
     }
 }
