@@ -50,6 +50,15 @@ final class ImportEntry {
         return value.stringValue();
     }
 
+    /** The name of an object that only a URL can address later. */
+    String addressableName() {
+        String name = text("name");
+        if (name.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException("the name has a NUL character, with which it could not be deleted");
+        }
+        return name;
+    }
+
     /** A text of the object; empty when it has none. */
     String optional(String member) {
         return json.path(member).asString("");

@@ -32,7 +32,6 @@ import tools.jackson.databind.JsonNode;
 /** Plans the users, vhosts and permissions of a definitions file. One thread. */
 final class ImportedAccess {
     private static final String HASH = "password_hash";
-    private static final String NAME = "name";
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
@@ -56,7 +55,7 @@ final class ImportedAccess {
         plan.readLast(file.entries("permissions"), this::permission);
         plan.readLast(file.entries("topic_permissions"), this::topicPermission);
         plan.read(file.entries("vhosts"), entry -> {
-            VhostName vhost = new VhostName(entry.text(NAME));
+            VhostName vhost = new VhostName(entry.addressableName());
             if (importer != null && before.vhost(vhost) == null && plan.image().permission(importer, vhost) == null) {
                 plan.addPart(
                         entry,
@@ -67,7 +66,7 @@ final class ImportedAccess {
     }
 
     private void user(ImportEntry entry) {
-        UserName name = new UserName(entry.text(NAME));
+        UserName name = new UserName(entry.addressableName());
         if (!isBase64(entry.optional(HASH))) {
             entry.refuseMember(
                     HASH,
@@ -128,7 +127,7 @@ final class ImportedAccess {
 
     /** Older versions export only the name of a vhost. Then its description and tags stay as they are. */
     private void vhost(ImportEntry entry) {
-        VhostName name = new VhostName(entry.text(NAME));
+        VhostName name = new VhostName(entry.addressableName());
         JsonNode description = metadata(entry, "description");
         JsonNode tags = metadata(entry, "tags");
         String word = metadata(entry, "default_queue_type").asString("");
@@ -150,7 +149,7 @@ final class ImportedAccess {
     }
 
     private void addDefaults(ImportEntry entry, DefinitionsImage before) {
-        VhostName name = new VhostName(entry.text(NAME));
+        VhostName name = new VhostName(entry.addressableName());
         if (before.vhost(name) != null || plan.image().vhost(name) == null) {
             return;
         }

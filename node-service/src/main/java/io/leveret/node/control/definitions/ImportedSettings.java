@@ -22,7 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Plans the parameters and policies of a definitions file. One thread. */
 final class ImportedSettings {
     private static final String VHOST_LIMITS = "vhost-limits";
-    private static final String NAME = "name";
     private static final String VALUE = "value";
     private static final String AUTHOR = "author";
 
@@ -59,7 +58,7 @@ final class ImportedSettings {
     }
 
     private void globalParameter(ImportEntry entry) {
-        String name = entry.text(NAME);
+        String name = entry.addressableName();
         if (ReservedNames.hasGlobal(name)) {
             entry.skip("each cluster keeps its own feature flags and migration");
         } else {
@@ -69,7 +68,8 @@ final class ImportedSettings {
     }
 
     private PolicyDefinition policy(ImportEntry entry, JsonNode json, boolean isOperator) {
-        PolicyDefinition policy = PolicyResource.definition(plan.vhost(entry), entry.text(NAME), json, isOperator);
+        PolicyDefinition policy =
+                PolicyResource.definition(plan.vhost(entry), entry.addressableName(), json, isOperator);
         notes.onKeys(entry, policy);
         return policy;
     }
@@ -82,9 +82,9 @@ final class ImportedSettings {
             plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy(entry, asObject(value), true)));
         } else if (component.equals(VHOST_LIMITS)) {
             limited.add(vhost);
-            plan.add(entry, put(vhost, component, entry.text(NAME), asObject(value)));
+            plan.add(entry, put(vhost, component, entry.addressableName(), asObject(value)));
         } else if (ParameterResource.COMPONENTS.contains(component)) {
-            String name = entry.text(NAME);
+            String name = entry.addressableName();
             UserName author = author(entry, plan.image().parameter(vhost, component, name));
             plan.add(
                     entry,
@@ -108,7 +108,7 @@ final class ImportedSettings {
 
     /** The limits in a vhost count unless the file has them as a parameter, too. */
     private void limits(ImportEntry entry) {
-        VhostName vhost = new VhostName(entry.text(NAME));
+        VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
         if (!limits.isEmpty() && !limited.contains(vhost)) {
             plan.addPart(entry, put(vhost, VHOST_LIMITS, "limits", limits));

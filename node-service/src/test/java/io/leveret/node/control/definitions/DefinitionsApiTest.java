@@ -60,6 +60,13 @@ class DefinitionsApiTest {
                 node.ask("POST", "/definitions", "{\"queues\":[{\"name\":\"x\",\"vhost\":\"nosuch\"}]}"));
         expect(
                 400,
+                "NUL character",
+                node.ask(
+                        "POST",
+                        "/definitions",
+                        "{\"users\":[{\"name\":\"a\\u0000\",\"password\":\"p\",\"tags\":[]}]}"));
+        expect(
+                400,
                 "unknown exchange type 'fanuot'",
                 node.ask(
                         "POST",
