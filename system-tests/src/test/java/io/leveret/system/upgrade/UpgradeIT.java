@@ -167,7 +167,9 @@ class UpgradeIT {
         String status = ctl(PRESENT, 1, "cluster_status");
         System.out.println(status);
         assertThat(status).contains("raft: leader", "version: " + Release.last().version());
-        assertThat(flags(PRESENT, 1, "enabled")).containsExactlyInAnyOrderElementsOf(formerFlags);
+        assertThat(flags(PRESENT, 1, "enabled")).containsAll(formerFlags);
+        assertThat(flags(PRESENT, 1, "disabled"))
+                .containsExactlyInAnyOrder("bcc_keys", "disk_recovery", "internal_queues", "passive_clusters");
         for (String flag : flags(PRESENT, 1, "disabled")) {
             assertThat(cluster.ctl(1, "enable_feature_flag", flag).err())
                     .contains(Cluster.name(3))
