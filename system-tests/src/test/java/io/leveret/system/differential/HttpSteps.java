@@ -70,34 +70,8 @@ final class HttpSteps {
                                 "arguments",
                                 values.exchangeArguments())),
                 request("POST", binding, Map.of("routing_key", values.key(), "arguments", values.bindingArguments())),
-                request(
-                        "POST",
-                        "exchanges/~/" + exchange + "/publish",
-                        Map.of(
-                                "routing_key",
-                                values.key(),
-                                "properties",
-                                values.properties(),
-                                "payload",
-                                values.oneOf("h", "aA==", ""),
-                                "payload_encoding",
-                                values.oneOf("string", "string", "string", "base64", "hex"))),
-                request(
-                        "POST",
-                        "queues/~/" + queue + "/get",
-                        Map.of(
-                                "count",
-                                values.oneOf(1, 1, 2, 0, "2"),
-                                "encoding",
-                                values.oneOf("auto", "base64"),
-                                "truncate",
-                                values.oneOf(1, 50),
-                                "ackmode",
-                                values.oneOf(
-                                        "ack_requeue_true",
-                                        "ack_requeue_false",
-                                        "reject_requeue_true",
-                                        "reject_requeue_false"))),
+                publish(exchange),
+                get(queue),
                 request("PUT", "policies/~/p", values.policy()),
                 request(
                         "GET",
@@ -118,6 +92,40 @@ final class HttpSteps {
                                 binding + "/" + encoded(values.oneOf("a", "b")),
                                 "policies/~/p"),
                         null));
+    }
+
+    private Step publish(String exchange) {
+        return request(
+                "POST",
+                "exchanges/~/" + exchange + "/publish",
+                Map.of(
+                        "routing_key",
+                        values.key(),
+                        "properties",
+                        values.properties(),
+                        "payload",
+                        values.oneOf("h", "aA==", ""),
+                        "payload_encoding",
+                        values.oneOf("string", "string", "string", "base64", "hex")));
+    }
+
+    private Step get(String queue) {
+        return request(
+                "POST",
+                "queues/~/" + queue + "/get",
+                Map.of(
+                        "count",
+                        values.oneOf(1, 1, 2, 0, "2"),
+                        "encoding",
+                        values.oneOf("auto", "base64"),
+                        "truncate",
+                        values.oneOf(1, 50),
+                        "ackmode",
+                        values.oneOf(
+                                "ack_requeue_true",
+                                "ack_requeue_false",
+                                "reject_requeue_true",
+                                "reject_requeue_false")));
     }
 
     Step odd() {
