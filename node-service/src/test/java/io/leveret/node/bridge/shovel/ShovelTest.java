@@ -12,6 +12,8 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,6 +108,27 @@ class ShovelTest {
             assertThat(response.getProps().getContentType()).isEqualTo("text/plain");
         }
         await().atMost(SOON).until(() -> channel.queueDeclarePassive(from).getMessageCount() == 0);
+    }
+
+    @Test
+    void neitherTheApiNorAShovelPassesOnTheBccThatAQueueKeeps() throws Exception {
+        node.define(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
+        String blind = channel.queueDeclare().getQueue();
+        channel.basicPublish(
+                "",
+                from,
+                new AMQP.BasicProperties.Builder()
+                        .headers(Map.of("BCC", List.of(blind), "a", 1))
+                        .build(),
+                new byte[0]);
+        channel.waitForConfirmsOrDie(30_000);
+        String peek = "{\"count\":1,\"ackmode\":\"ack_requeue_true\",\"encoding\":\"auto\"}";
+        ControlFixture.expect(200, "\"headers\":{\"a\":1}", node.ask("POST", "/queues/%2F/" + from + "/get", peek));
+
+        ControlFixture.expect(
+                201, shovel(Map.of("src-uri", "amqp://", "src-queue", from, "dest-uri", "amqp://", "dest-queue", to)));
+        await().atMost(SOON).until(() -> status().path("messages_moved").asInt() == 1);
+        assertThat(channel.queueDeclarePassive(blind).getMessageCount()).isEqualTo(1);
     }
 
     @ParameterizedTest
