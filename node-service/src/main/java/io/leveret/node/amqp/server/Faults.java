@@ -45,6 +45,7 @@ final class Faults {
             case PRECONDITION_FAILED -> AmqpException.channel(ReplyCode.PRECONDITION_FAILED, reason);
             case RESOURCE_ERROR -> AmqpException.channel(ReplyCode.RESOURCE_ERROR, reason);
 
+            case COMMAND_INVALID -> AmqpException.connection(ReplyCode.COMMAND_INVALID, reason);
             case NOT_ALLOWED -> AmqpException.connection(ReplyCode.NOT_ALLOWED, reason);
             case INTERNAL_ERROR -> AmqpException.connection(ReplyCode.INTERNAL_ERROR, reason);
         };

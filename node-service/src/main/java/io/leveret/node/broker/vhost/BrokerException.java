@@ -27,6 +27,8 @@ public final class BrokerException extends RuntimeException {
         /** 406, closes the channel. */
         PRECONDITION_FAILED,
 
+        /** 503, closes the connection. */
+        COMMAND_INVALID,
         /** 530, closes the connection. */
         NOT_ALLOWED,
         /** 506, closes the channel: a limit is reached. */

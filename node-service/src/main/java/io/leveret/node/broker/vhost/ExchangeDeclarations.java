@@ -40,7 +40,11 @@ final class ExchangeDeclarations {
     CompletionStage<Void> declare(ExchangeDefinition asked, @Nullable RuntimeException ifNew) {
         ExchangeDefinition exchange = withoutLineBreaks(asked);
         if (!Exchange.isKnownType(exchange.type())) {
-            return refused(BrokerException.Kind.PRECONDITION_FAILED, "unknown exchange type '" + exchange.type() + "'");
+            // Only after a 503 does a federation link of RabbitMQ declare a fanout exchange instead.
+            BrokerException.Kind kind = exchange.type().equals("x-federation-upstream")
+                    ? BrokerException.Kind.COMMAND_INVALID
+                    : BrokerException.Kind.PRECONDITION_FAILED;
+            return refused(kind, "unknown exchange type '" + exchange.type() + "'");
         }
         if (exchange.name().value().isEmpty()) {
             return refused(BrokerException.Kind.ACCESS_REFUSED, ON_DEFAULT);
