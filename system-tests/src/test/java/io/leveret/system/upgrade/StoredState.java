@@ -164,9 +164,19 @@ final class StoredState {
         return all;
     }
 
+    /** A later release may export further fields. */
+    private static boolean isKept(Map.Entry<String, JsonNode> former, Map.Entry<String, JsonNode> now) {
+        return former.getKey().equals(now.getKey())
+                && now.getValue().properties().containsAll(former.getValue().properties());
+    }
+
     /** Takes the messages. */
     void expectWhole() throws Exception {
-        assertThat(definitions()).containsAll(definitions);
+        List<Map.Entry<String, JsonNode>> now = definitions();
+        assertThat(definitions)
+                .filteredOn(former -> now.stream().noneMatch(each -> isKept(former, each)))
+                .as("missing in %s", now)
+                .isEmpty();
         QUEUES.stream().filter(each -> each.contains(".ha.")).forEach(each -> cluster.awaitInSync(each, 2));
         try (Connection connection = cluster.connect(2)) {
             Channel channel = connection.createChannel();
