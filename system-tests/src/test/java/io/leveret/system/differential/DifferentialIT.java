@@ -34,7 +34,15 @@ class DifferentialIT {
         @Override
         public BrokerCluster.Answer api(String method, String path, String body)
                 throws IOException, InterruptedException {
-            return cluster.api(method, path, body);
+            try {
+                return cluster.api(method, path, body);
+            } catch (IOException closed) {
+                if (cluster instanceof RabbitMqCluster) {
+                    return cluster.api(
+                            method, path, body); // after some errors it closes the connection without saying so
+                }
+                throw closed;
+            }
         }
     }
 
