@@ -1,6 +1,8 @@
 server:
   port: ${LEVERET_ADMIN_PORT:15672}
   shutdown: graceful
+  # On Kubernetes, Spring would believe X-Forwarded-For from every private address. ForwardedRequests reads these headers.
+  forward-headers-strategy: none
   servlet:
     encoding:
       force-response: true
@@ -11,6 +13,8 @@ server:
         same-site: lax
         name: leveret
   tomcat:
+    # Only the browser knows under which scheme, host and port it reaches the admin.
+    use-relative-redirects: true
     # For a message that is published from a page. LargeForms decides who may send so much, and when.
     max-http-form-post-size: 20MB
     # A refused body is read and dropped, because many clients see no answer until they have sent all of it.

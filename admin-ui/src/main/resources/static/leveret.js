@@ -1,5 +1,6 @@
 // Pages work without this script. It refreshes elements with data-refresh (seconds), updates the preview of the policy form
-// while the user types, and focuses the filter on "/". A refresh never moves the focus, closes a fold or changes a form.
+// while the user types, submits a choice at once, follows links of RabbitMQ's UI, and focuses the filter on "/".
+// A refresh never moves the focus, closes a fold or changes a form.
 "use strict";
 (() => {
   const SLOWEST = 60;
@@ -7,7 +8,38 @@
   const every = Number(document.body.dataset.every ?? 0);
   const asOf = document.getElementById("as-of");
   const health = document.getElementById("health");
+  const root = new URL(".", document.currentScript.src);
   let missed = 0;
+
+  // RabbitMQ's UI has its addresses after "#/", which no server sees. Most have the same path here.
+  const pageFor = (hash) => {
+    const [kind, ...names] = hash.substring(2).split("?")[0].split("/").filter(Boolean);
+    const edit = (list) => (names.length === 2 ? `${list}?in=${names[0]}&edit=${names[1]}` : list);
+    const pages = new Map([
+      ...["connections", "channels", "exchanges", "queues", "vhosts"].map((same) => [same, [same, ...names].join("/")]),
+      ...["limits", "feature-flags", "shovels", "federation"].map((same) => [same, same]),
+      ["nodes", names.length ? `nodes/${names[0]}` : "cluster"],
+      ["users", names.length ? `users?edit=${names[0]}#add` : "users"],
+      ["policies", edit("policies") + (names.length ? "#edit" : "")],
+      ["dynamic-shovels", edit("shovels")],
+      ["federation-upstreams", "federation"],
+      ["cluster-name", "cluster"],
+      ["traces", "tracing"],
+    ]);
+    return pages.get(kind);
+  };
+
+  const followOldLink = () => {
+    if (!location.hash.startsWith("#/")) return;
+    // The browser carries the fragment through the redirect after the login.
+    const login = document.querySelector(".login form");
+    if (login) login.action = login.action.split("#")[0] + location.hash;
+    else if (pageFor(location.hash)) location.replace(new URL(pageFor(location.hash), root));
+  };
+  followOldLink();
+  addEventListener("hashchange", followOldLink);
+
+  document.querySelectorAll("form.instant").forEach((choice) => choice.addEventListener("change", () => choice.submit()));
 
   // What tells a link or a button from the others, also when rows have moved. The token of a form differs each time.
   const identity = (one) => {

@@ -1,6 +1,7 @@
 package io.leveret.admin;
 
 import io.leveret.admin.web.PathPrefix;
+import io.leveret.admin.web.TrustedProxies;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.server.PemKey;
 import io.leveret.model.settings.InvalidSettingsException;
@@ -15,6 +16,7 @@ final class AdminProperties {
     private static final String VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
     private static final String PREFIX = "LEVERET_ADMIN_PATH_PREFIX";
+    private static final String PROXIES = "LEVERET_ADMIN_TRUSTED_PROXIES";
     private static final String BUNDLE = "spring.ssl.bundle.pem.admin.";
 
     private AdminProperties() {}
@@ -52,6 +54,7 @@ final class AdminProperties {
             }
             properties.put("server.servlet.context-path", "/" + prefix);
         }
+        checkProxies(environment.getOrDefault(PROXIES, ""));
         String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {
             properties.put("server.ssl.bundle", "admin");
@@ -71,6 +74,14 @@ final class AdminProperties {
     static PemKey key(Map<String, String> environment) {
         return new PemKey(
                 environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), environment.get("LEVERET_ADMIN_TLS_PASSWORD"));
+    }
+
+    private static void checkProxies(String list) {
+        try {
+            new TrustedProxies(list);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingsException(List.of(PROXIES + ": " + e.getMessage()));
+        }
     }
 
     private static String versions(String list) {

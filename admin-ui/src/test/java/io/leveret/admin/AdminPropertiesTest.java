@@ -36,6 +36,12 @@ class AdminPropertiesTest {
     }
 
     @Test
+    void aProxyIsNamedByItsAddress() {
+        assertThatThrownBy(() -> AdminProperties.of(Map.of("LEVERET_ADMIN_TRUSTED_PROXIES", "haproxy")))
+                .hasMessageContaining("LEVERET_ADMIN_TRUSTED_PROXIES: 'haproxy' is neither");
+    }
+
+    @Test
     void aCertificateBringsTls() {
         assertThat(AdminProperties.of(Map.of())).doesNotContainKey("server.ssl.bundle");
         assertThat(AdminProperties.of(Map.of("LEVERET_ADMIN_TLS_CERTIFICATE", "/c", "LEVERET_ADMIN_TLS_KEY", "/k")))

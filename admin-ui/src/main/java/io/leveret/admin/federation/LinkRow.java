@@ -23,7 +23,7 @@ public record LinkRow(FederationLinkView link, ClusterState cluster) {
                 Boolean.TRUE.equals(link.isIdle())
                         ? new Pill("", "idle", "No consumer of the queue waits for messages")
                         : Pill.of("ok", "running");
-            case "error" -> Pill.of("bad", "failed");
+            case "error" -> Pill.of("bad", "error");
             default -> Pill.of("busy", link.status());
         };
     }

@@ -74,8 +74,11 @@ public class Statistics {
     /** The samples of this last span of time, the oldest first, reduced to as many as a chart can show. */
     public List<StatisticsSample.Sample> over(Duration span) {
         if (span.compareTo(RECENT) <= 0) {
+            Instant from = clock.instant().minus(span);
             synchronized (recent) {
-                return List.copyOf(recent);
+                return recent.stream()
+                        .filter(sample -> !sample.takenAt().isBefore(from))
+                        .toList();
             }
         }
         List<StatisticsSample.Sample> all =

@@ -8,8 +8,11 @@ import io.leveret.admin.cluster.LimitMutations;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.page.LimitRow;
+import io.leveret.admin.web.page.LimitUsage;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.Value;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.UserView;
@@ -29,7 +32,6 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 class LimitPages {
     private static final String VHOST = "vhost";
     private static final String USER = "user";
-    private static final List<String> OF_VHOSTS = List.of("max-connections", "max-queues");
     private static final List<String> OF_USERS = List.of("max-connections", "max-channels");
 
     private final BrokerQueries queries;
@@ -62,7 +64,7 @@ class LimitPages {
                 "vhostRows",
                 vhosts.stream().filter(row -> frame.shows(row.owner())).toList());
         model.addAttribute("userRows", users);
-        model.addAttribute("vhostLimits", OF_VHOSTS);
+        model.addAttribute("vhostLimits", LimitRow.OF_VHOSTS);
         model.addAttribute("userLimits", OF_USERS);
         model.addAttribute(
                 "users",
@@ -104,6 +106,6 @@ class LimitPages {
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
         }
-        return "redirect:/limits";
+        return "redirect:" + Paths.vhostIfAsked(fields, owner, "/limits");
     }
 }

@@ -24,7 +24,7 @@ public record QueueRow(MovingQueue queue) {
             case "waiting" -> new Pill("", "on demand", "Messages move when a consumer waits for them");
             case "moving" -> Pill.of("ok", "moving");
             case "blocked" -> Pill.of("warn", "blocked");
-            case "error" -> Pill.of("bad", "failed");
+            case "error" -> Pill.of("bad", "error");
             default -> Pill.of("busy", queue.state());
         };
     }

@@ -54,6 +54,7 @@ class Charts {
 
     private static Map<String, Duration> spans() {
         Map<String, Duration> spans = new LinkedHashMap<>();
+        spans.put("1 minute", Duration.ofMinutes(1));
         spans.put("10 minutes", Duration.ofMinutes(10));
         spans.put("1 hour", Duration.ofHours(1));
         spans.put("1 day", Duration.ofDays(1));

@@ -95,6 +95,8 @@ public record NodeDetail(NodeView node) {
             facts.put("Processors", Formats.number(figures.processors()));
             facts.put("Threads", Formats.number(figures.threadsUsed()));
             facts.put("Sockets", Formats.number(figures.socketsUsed()));
+            facts.put("Memory high watermark", Formats.bytes(figures.memoryLimit()));
+            facts.put("Maximum heap", Formats.bytes(figures.heapMax()));
             facts.put("Disk free limit", Formats.bytes(figures.diskFreeLimit()));
             facts.put(
                     "Heartbeat timeout",

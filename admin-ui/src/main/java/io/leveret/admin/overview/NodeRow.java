@@ -50,18 +50,34 @@ public record NodeRow(NodeView node) {
         return node.isRunning() && memoryLimit() != null && memoryUsed() != null;
     }
 
+    /** {@code 310 MB of 1.6 GB}, or {@code 310 MB, heap 120 MB of 2.3 GB} */
     public String memory() {
-        return hasMemory() ? Formats.bytes(memoryUsed()) + " of " + Formats.bytes(memoryLimit()) : Formats.UNKNOWN;
+        NodeFigures figures = node.figures();
+        if (figures == null || !hasMemory()) {
+            return Formats.UNKNOWN;
+        }
+        String share = Formats.bytes(memoryUsed()) + " of " + Formats.bytes(memoryLimit());
+        return isHeapFirst(figures) ? Formats.bytes(figures.memoryUsed()) + ", heap " + share : share;
     }
 
+    /** What counts against {@link #memoryLimit}. */
     public @Nullable Long memoryUsed() {
         NodeFigures figures = node.figures();
-        return figures == null ? null : figures.memoryUsed();
+        return figures == null ? null : isHeapFirst(figures) ? figures.heapUsed() : figures.memoryUsed();
     }
 
+    /** The lower of the watermark and the heap's size. Either raises the alarm. */
     public @Nullable Long memoryLimit() {
         NodeFigures figures = node.figures();
-        return figures == null ? null : figures.memoryLimit();
+        return figures == null ? null : isHeapFirst(figures) ? figures.heapMax() : figures.memoryLimit();
+    }
+
+    /** Nodes of earlier releases do not tell their heap. An alarm at the watermark is shown against that. */
+    private static boolean isHeapFirst(NodeFigures figures) {
+        Long heap = figures.heapMax();
+        Long limit = figures.memoryLimit();
+        Long used = figures.memoryUsed();
+        return heap != null && limit != null && used != null && heap < limit && used <= limit;
     }
 
     public @Nullable Long memoryNear() {

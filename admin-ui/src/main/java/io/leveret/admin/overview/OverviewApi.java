@@ -64,7 +64,7 @@ class OverviewApi {
                 .addObject()
                 .put("node", overview.path("node").asString(""))
                 .put("description", "Leveret Management")
-                .put("path", "/")
+                .put("path", request.getContextPath().isEmpty() ? "/" : request.getContextPath())
                 .put("port", String.valueOf(port));
     }
 

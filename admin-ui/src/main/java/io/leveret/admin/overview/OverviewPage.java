@@ -14,6 +14,7 @@ import io.leveret.model.view.BridgeSummary;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
+import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,7 @@ class OverviewPage {
     String overview(
             @RequestParam(defaultValue = "10 minutes") String span,
             @ModelAttribute("frame") PageFrame frame,
+            HttpServletRequest request,
             Model model) {
         OverviewView overview = queries.get(ControlPath.of("overview").recent(), OverviewView.class);
         ClusterState cluster = frame.cluster();
@@ -65,7 +67,7 @@ class OverviewPage {
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
-        model.addAttribute("ports", ports(overview.listeners()));
+        model.addAttribute("ports", ports(overview.listeners(), request));
         model.addAttribute("changes", frame.isAdministrator() ? history.newest(CHANGES_SHOWN) : List.of());
         model.addAttribute("span", span);
         model.addAttribute("spans", Charts.SPANS.keySet());
@@ -109,10 +111,14 @@ class OverviewPage {
         return Formats.rate(stats.perSecond(counter));
     }
 
-    private static List<Port> ports(List<ListenerView> listeners) {
+    /** A node's "http" is its control API. The port that RabbitMQ calls so is the admin's own. */
+    private static List<Port> ports(List<ListenerView> listeners, HttpServletRequest request) {
         Map<String, TreeSet<Integer>> byProtocol = new TreeMap<>();
+        byProtocol.put(request.getScheme() + " (UI and HTTP API)", new TreeSet<>(List.of(request.getLocalPort())));
         listeners.forEach(listener -> byProtocol
-                .computeIfAbsent(listener.protocol(), protocol -> new TreeSet<>())
+                .computeIfAbsent(
+                        listener.protocol().equals("http") ? "control API" : listener.protocol(),
+                        protocol -> new TreeSet<>())
                 .add(listener.port()));
         return byProtocol.entrySet().stream()
                 .map(entry -> new Port(

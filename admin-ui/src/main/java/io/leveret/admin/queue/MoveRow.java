@@ -32,7 +32,7 @@ public record MoveRow(String vhost, MoveView move) {
         return switch (move.state()) {
             case MoveView.RUNNING -> move.reason() == null ? Pill.of("busy", "moving") : Pill.of("warn", "waiting");
             case MoveView.DONE -> move.kept().isEmpty() ? Pill.of("ok", "done") : Pill.of("warn", "done, some stay");
-            case MoveView.FAILED -> Pill.of("bad", "stopped");
+            case MoveView.FAILED -> Pill.of("bad", "failed");
             default -> Pill.of("", move.state());
         };
     }

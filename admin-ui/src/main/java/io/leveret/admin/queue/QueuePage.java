@@ -93,7 +93,10 @@ class QueuePage {
             switch (what) {
                 case "sync", "cancel_sync" -> synchronise(vhost, name, what, frame, flash);
                 case "publish" -> publish(vhost, name, fields, flash);
-                case "get" -> fetch(vhost, name, fields, flash);
+                case "get" -> {
+                    fetch(vhost, name, fields, flash);
+                    back += "#get";
+                }
                 case "bind" -> bind(vhost, name, fields, flash);
                 case "unbind" -> unbind(vhost, name, fields, flash);
                 case "purge" -> purge(vhost, name, fields, flash);

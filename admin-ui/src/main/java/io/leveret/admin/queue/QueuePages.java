@@ -54,11 +54,12 @@ class QueuePages {
             "ack", QueueMeasure.ACK_RATE);
 
     private static final List<ColumnChoice.Column> OFFERED = List.of(
+            ColumnChoice.usual("features", "Features"),
             ColumnChoice.usual("leader", "Leader"),
             ColumnChoice.usual("mirrors", "Mirrors"),
             ColumnChoice.usual("safety", "Safety"),
             ColumnChoice.usual("state", "State"),
-            ColumnChoice.extra("consumers", "Consumers"),
+            ColumnChoice.usual("consumers", "Consumers"),
             ColumnChoice.usual("ready", "Ready"),
             ColumnChoice.usual("unacked", "Unacked"),
             ColumnChoice.usual("total", "Total"),

@@ -206,6 +206,13 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Formats.number(figures == null ? null : figures.consumers());
     }
 
+    /** The share of the time in which no message waited for a consumer; a dash without consumers. */
+    public String capacity() {
+        QueueFigures figures = queue().figures();
+        Double capacity = figures == null || Objects.equals(figures.consumers(), 0) ? null : figures.consumerCapacity();
+        return capacity == null ? Formats.UNKNOWN : Formats.percent(Math.round(capacity * 100), 100);
+    }
+
     public String memory() {
         QueueFigures figures = queue().figures();
         return Formats.bytes(figures == null ? null : figures.memory());

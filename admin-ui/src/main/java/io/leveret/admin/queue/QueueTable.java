@@ -32,7 +32,12 @@ final class QueueTable {
         html.open("tr", "role", "row", "class", row.rowClass());
         name(row);
         if (isWithVhosts) {
-            cell("Virtual host", "").text(row.vhost()).close();
+            cell("Virtual host", "")
+                    .element("span", row.vhost(), "class", "clip", "title", row.vhost())
+                    .close();
+        }
+        if (columns.has("features")) {
+            features(row);
         }
         if (columns.has("leader")) {
             leader(row.leader());
@@ -65,18 +70,20 @@ final class QueueTable {
 
     private void name(QueueRow row) {
         html.open("th", "scope", "row", "role", "rowheader");
-        html.element("a", row.name(), "href", row.link()).open("small");
+        html.element("a", row.name(), "href", row.link()).close();
+    }
+
+    private void features(QueueRow row) {
+        cell("Features", "full");
         for (QueueRow.Feature feature : row.features()) {
             html.element("abbr", feature.text(), "class", "tag", "title", feature.title())
                     .text(" ");
         }
         String policy = row.queue().policy();
-        if (policy == null) {
-            html.element("span", "no policy", "class", "muted");
-        } else {
-            html.element("a", policy, "class", "nowrap", "href", row.policyLink());
+        if (policy != null) {
+            html.element("a", policy, "class", "clip", "title", "policy " + policy, "href", row.policyLink());
         }
-        html.close().close();
+        html.close();
     }
 
     private void leader(@Nullable CopyMark leader) {
@@ -108,9 +115,10 @@ final class QueueTable {
 
     private void safety(Pill verdict, String note) {
         cell("Safety", "half");
-        pill(verdict);
+        // One line has no room for the note. A card shows it, and so does the page of the queue.
+        pill(note.isEmpty() ? verdict : new Pill(verdict.kind(), verdict.text(), note));
         if (!note.isEmpty()) {
-            html.lineBreak().element("small", note, "class", "muted");
+            html.element("small", note, "class", "muted note");
         }
         html.close();
     }

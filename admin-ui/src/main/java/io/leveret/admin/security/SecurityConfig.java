@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
@@ -23,10 +24,13 @@ import org.springframework.security.authentication.UsernamePasswordAuthenticatio
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
+import org.springframework.security.config.annotation.web.configurers.HeadersConfigurer;
 import org.springframework.security.config.http.SessionCreationPolicy;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.authentication.AuthenticationSuccessHandler;
+import org.springframework.security.web.authentication.SavedRequestAwareAuthenticationSuccessHandler;
 import org.springframework.security.web.authentication.WebAuthenticationDetails;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.csrf.CsrfAuthenticationStrategy;
@@ -53,6 +57,9 @@ class SecurityConfig {
     /** A longer one would not fit into a cookie. */
     private static final int REMEMBERED_URL_MAX = 2_000;
 
+    /** With all slashes after it, because a path that begins with two would lead to another host. */
+    private static final Pattern ORIGIN = Pattern.compile("^[^/]*/*[^/]*[/\\\\]*");
+
     private static final int SESSIONS_MAX = 10_000;
     private static final Duration BODY_PATIENCE = Duration.ofSeconds(10);
 
@@ -72,6 +79,7 @@ class SecurityConfig {
         http.securityMatcher("/api", "/api/**", "/actuator/**", "/metrics")
                 .authorizeHttpRequests(all -> all.anyRequest().permitAll())
                 .csrf(AbstractHttpConfigurer::disable)
+                .headers(SecurityConfig::leaveHstsToProxy)
                 .requestCache(AbstractHttpConfigurer::disable)
                 .sessionManagement(session -> session.sessionCreationPolicy(SessionCreationPolicy.STATELESS));
         return http.build();
@@ -103,10 +111,11 @@ class SecurityConfig {
                 // There is no session before a login, so that strangers take no memory.
                 .requestCache(cache -> cache.requestCache(wantedPage()))
                 .formLogin(form ->
-                        form.loginPage("/login").defaultSuccessUrl("/", false).failureHandler(SecurityConfig::refuse))
+                        form.loginPage("/login").successHandler(toWantedPage()).failureHandler(SecurityConfig::refuse))
                 .rememberMe(login -> login.rememberMeServices(loginCookie))
                 .csrf(SecurityConfig::keepTokenInCookie)
                 .logout(out -> out.logoutSuccessUrl("/login?out"))
+                .headers(SecurityConfig::leaveHstsToProxy)
                 .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
         return http.build();
     }
@@ -120,6 +129,23 @@ class SecurityConfig {
                 && isPage.matches(request)
                 && UrlUtils.buildFullRequestUrl(request).length() <= REMEMBERED_URL_MAX);
         return cache;
+    }
+
+    /** The remembered address has the scheme and host that the admin saw. Behind a proxy, only its path is the browser's. */
+    private static AuthenticationSuccessHandler toWantedPage() {
+        SavedRequestAwareAuthenticationSuccessHandler handler = new SavedRequestAwareAuthenticationSuccessHandler();
+        handler.setRequestCache(wantedPage());
+        handler.setRedirectStrategy((request, response, url) -> response.sendRedirect(
+                url.equals("/")
+                        ? request.getContextPath() + url
+                        : ORIGIN.matcher(url).replaceFirst("/")));
+        return handler;
+    }
+
+    /** The header binds a whole host and its subdomains for a year. So the admin sends it only over TLS of its own. */
+    private static void leaveHstsToProxy(HeadersConfigurer<HttpSecurity> headers) {
+        headers.httpStrictTransportSecurity(
+                hsts -> hsts.requestMatcher(request -> request.getScheme().equals("https")));
     }
 
     private static void refuse(HttpServletRequest request, HttpServletResponse response, AuthenticationException why)

@@ -30,7 +30,7 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
                 "blocked".equals(shovel.blockedStatus())
                         ? new Pill("warn", "blocked", "The destination has a resource alarm, or refuses a message")
                         : Pill.of("ok", "running");
-            case "terminated" -> Pill.of("bad", "failed");
+            case "terminated" -> new Pill("bad", "terminated", "The last attempt failed. The shovel tries again");
             case "paused" -> Pill.of("", "paused");
             default -> Pill.of("busy", shovel.state());
         };

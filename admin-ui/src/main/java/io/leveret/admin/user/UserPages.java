@@ -9,6 +9,7 @@ import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Paths;
 import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.control.UserDeclaration;
@@ -102,7 +103,11 @@ class UserPages {
         } catch (BrokerRefusedException refused) {
             flash.addFlashAttribute("refused", refused.error().reason());
         }
-        return "redirect:/users";
+        return "redirect:" + back(fields);
+    }
+
+    private static String back(Map<String, String> fields) {
+        return Paths.vhostIfAsked(fields, fields.getOrDefault("in", "/"), "/users");
     }
 
     private String save(String name, Map<String, String> fields, List<String> tags) {
@@ -173,7 +178,7 @@ class UserPages {
                         "Clear the permission of " + name + " in " + in + "?",
                         "The user’s clients can no longer use this virtual host.",
                         "Clear permission",
-                        "/users")
+                        back(fields))
                 .askUnlessConfirmed(fields);
         commands.apply(UserMutations.revoke(in, name));
         flash.addFlashAttribute("done", "The permission of " + name + " in " + in + " is deleted.");
@@ -185,7 +190,7 @@ class UserPages {
                         "Clear all topic permissions of " + name + " in " + in + "?",
                         "The user may then use every routing key, at all topic exchanges there.",
                         "Clear topic permissions",
-                        "/users")
+                        back(fields))
                 .askUnlessConfirmed(fields);
         commands.apply(UserMutations.revokeTopics(in, name));
         flash.addFlashAttribute("done", "The topic permissions of " + name + " in " + in + " are deleted.");

@@ -8,7 +8,6 @@ import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
-import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.VhostDeclaration;
 import io.leveret.model.view.VhostView;
 import java.util.List;
@@ -29,28 +28,6 @@ class VhostPages {
     VhostPages(BrokerQueries queries, BrokerCommands commands) {
         this.queries = queries;
         this.commands = commands;
-    }
-
-    /** A vhost in the list. */
-    public record VhostRow(VhostView vhost) {
-        public String name() {
-            return vhost.name();
-        }
-
-        public String ready() {
-            return Formats.number(vhost.ready());
-        }
-
-        public String unacked() {
-            return Formats.number(vhost.unacked());
-        }
-
-        public String nodes() {
-            long running = vhost.clusterState().values().stream()
-                    .filter("running"::equals)
-                    .count();
-            return "runs on " + Formats.count(running, "node");
-        }
     }
 
     @GetMapping("/vhosts")

@@ -7,6 +7,7 @@ import io.leveret.admin.web.page.FragmentRendering;
 import io.leveret.admin.web.page.PageAccess;
 import java.util.List;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -33,6 +34,12 @@ class WebConfiguration {
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> reasonPhrases() {
         return factory -> factory.setProtocol(ReasonPhrases.class.getName());
+    }
+
+    @Bean
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> forwardedRequests(
+            @Value("${LEVERET_ADMIN_TRUSTED_PROXIES:}") String proxies) {
+        return factory -> factory.addEngineValves(new ForwardedRequests(new TrustedProxies(proxies)));
     }
 
     /** Treats {@code /api/users/} as {@code /api/users}, for every method. */

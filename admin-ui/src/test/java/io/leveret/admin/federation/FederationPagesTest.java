@@ -84,7 +84,7 @@ class FederationPagesTest extends WithoutBrowserTest {
         logIn("guest", "pw");
 
         assertThat(get("/federation").body())
-                .contains("failed", "the upstream set has an entry")
+                .contains(">error<", "the upstream set has an entry")
                 .doesNotContain("Restart");
         assertThat(get("/policies").body())
                 .contains(">failed<", "it matches &lt;nothing&gt;", "name=\"delete\" value=\"odd\"");

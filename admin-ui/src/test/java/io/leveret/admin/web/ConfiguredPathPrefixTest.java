@@ -18,6 +18,7 @@ class ConfiguredPathPrefixTest extends PathPrefixTest {
     @Test
     void onlyTheRootAndHealthChecksAnswerOutsideThePrefix() throws Exception {
         assertThat(target(send("/", null))).isEqualTo("/mq/");
+        assertThat(target(send("/mq", null))).isEqualTo("/mq/");
         assertThat(send("/actuator/health/readiness", null).body()).contains("\"UP\"");
         assertThat(send("/api/overview", null).statusCode()).isEqualTo(404);
     }

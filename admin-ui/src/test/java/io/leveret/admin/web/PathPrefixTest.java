@@ -80,8 +80,7 @@ class PathPrefixTest extends AdminTest {
     }
 
     static String target(HttpResponse<String> redirect) {
-        return URI.create(redirect.headers().firstValue("Location").orElseThrow())
-                .getPath();
+        return redirect.headers().firstValue("Location").orElseThrow();
     }
 
     /** @param form null for a GET */

@@ -38,10 +38,10 @@ final class ListenerLines {
 
     private static String purpose(JsonNode listener) {
         return switch (protocol(listener)) {
-            case "amqp" -> "AMQP 0-9-1 and AMQP 1.0";
-            case "amqp/ssl" -> "AMQP 0-9-1 and AMQP 1.0 over TLS";
+            case "amqp" -> "AMQP 0-9-1";
+            case "amqp/ssl" -> "AMQP 0-9-1 over TLS";
             case "clustering" -> "inter-node and CLI tool communication";
-            case "http" -> "HTTP API";
+            case "http" -> "control API for the admin and CLI tools";
             case "http/prometheus" -> "Prometheus exporter API over HTTP";
             case "https/prometheus" -> "Prometheus exporter API over TLS (HTTPS)";
             default -> protocol(listener);

@@ -77,6 +77,9 @@ final class NodeStatus {
         call.print(
                 "Calculation strategy: " + node.path("mem_calculation_strategy").asString("rss"));
         call.print("Memory high watermark setting: computed to: " + unit.format(node.path("mem_limit")));
+        if (node.has("heap_max")) {
+            call.print("Heap: " + unit.format(node.path("heap_used")) + " of " + unit.format(node.path("heap_max")));
+        }
         call.print("\n" + heading("File Descriptors"));
         call.print("Total: " + Texts.plain(node.path("fd_used")) + ", limit: " + Texts.plain(node.path("fd_total")));
         call.print("Sockets: " + Texts.plain(node.path("sockets_used")) + ", limit: "

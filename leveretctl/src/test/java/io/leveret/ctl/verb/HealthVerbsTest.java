@@ -65,8 +65,7 @@ class HealthVerbsTest extends CtlTest {
                 .contains("Running Nodes\n\nrabbit1@localhost\n\n")
                 .contains("Alarms\n\n(none)\n\n")
                 .contains(
-                        "Node: rabbit1@localhost, interface: 127.0.0.1, port: 5672, protocol: amqp, purpose: AMQP 0-9-1"
-                                + " and AMQP 1.0\n")
+                        "Node: rabbit1@localhost, interface: 127.0.0.1, port: 5672, protocol: amqp, purpose: AMQP 0-9-1\n")
                 .endsWith("Flag: user_limits, state: enabled\n");
         assertThat(run("cluster_status", "--formatter", "json").out())
                 .contains("\"running_nodes\":[\"rabbit1@localhost\"]", "\"cluster_name\":\"golden\"");
@@ -76,9 +75,9 @@ class HealthVerbsTest extends CtlTest {
     void everyCommandShowsAPortInTheSameWay() {
         String listeners =
                 "[{\"node\":\"rabbit1@localhost\",\"protocol\":\"http\",\"ip_address\":\"::\",\"port\":15672}]";
-        String told = "nterface: [::], port: 15672, protocol: http, purpose: HTTP API\n";
+        String told = "nterface: [::], port: 15672, protocol: http, purpose: control API for the admin and CLI tools\n";
         String json = "{\"interface\":\"[::]\",\"node\":\"rabbit1@localhost\",\"port\":15672,\"protocol\":\"http\","
-                + "\"purpose\":\"HTTP API\"}";
+                + "\"purpose\":\"control API for the admin and CLI tools\"}";
         answers.put("GET /nodes", "200 [{\"name\":\"rabbit1@localhost\",\"running\":true,\"partitions\":[]}]");
         answers.put("GET /nodes/rabbit1%40localhost", "200 {\"name\":\"rabbit1@localhost\",\"running\":true}");
         answers.put("GET /overview", "200 {\"listeners\":" + listeners + "}");

@@ -62,6 +62,8 @@ public final class ProcessFigures {
                 rates.gauge(Window.Figures.NODES, facts.node(), "mem_used", memory),
                 facts.memoryLimitBytes().getAsLong(),
                 facts.isMemoryLow().getAsBoolean(),
+                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
+                Runtime.getRuntime().maxMemory(),
                 free,
                 rates.gauge(Window.Figures.NODES, facts.node(), "disk_free", free),
                 facts.diskLowBytes().getAsLong(),

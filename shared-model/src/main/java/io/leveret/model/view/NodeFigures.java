@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The figures that a running node reports. All are absent for a node that is down.
  *
+ * @param heapMax Leveret's addition, like {@code heapUsed}: a full heap raises the memory alarm below {@code memoryLimit}
  * @param isDiskHanging Leveret's addition: whether its disk does not answer
  * @param ioTimes the mean times of the disk; the HTTP API shows them beside the other figures
  */
@@ -22,6 +23,8 @@ public record NodeFigures(
         @JsonProperty("mem_used_details") @Nullable Rate memoryUsedRate,
         @JsonProperty("mem_limit") @Nullable Long memoryLimit,
         @JsonProperty("mem_alarm") @Nullable Boolean isMemoryAlarm,
+        @JsonProperty("heap_used") @Nullable Long heapUsed,
+        @JsonProperty("heap_max") @Nullable Long heapMax,
         @JsonProperty("disk_free") @Nullable Long diskFree,
         @JsonProperty("disk_free_details") @Nullable Rate diskFreeRate,
         @JsonProperty("disk_free_limit") @Nullable Long diskFreeLimit,

@@ -5,10 +5,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.awaitility.Awaitility;
 
-/** haproxy in front of the three nodes of a cluster. */
+/** haproxy in front of the three nodes of a cluster, or of its admin. */
 public final class Balancer implements AutoCloseable {
     public static final String PROGRAM = "/usr/sbin/haproxy";
 
@@ -25,12 +26,31 @@ public final class Balancer implements AutoCloseable {
 
     public static Balancer before(Cluster cluster, Path configuration) throws IOException {
         int port = FreePorts.find(1)[0];
-        ProcessBuilder builder = new ProcessBuilder(PROGRAM, "-db", "-f", configuration.toString());
-        Map<String, String> environment = builder.environment();
+        Map<String, String> environment = new HashMap<>();
         environment.put("BALANCER", String.valueOf(port));
         for (int node = 1; node <= 3; node++) {
             environment.put("RABBIT" + node, String.valueOf(cluster.amqpPort(node)));
         }
+        return start(cluster, configuration, port, environment);
+    }
+
+    /** The proxy of the manual in front of the admin. @param certificate a PEM file with its key */
+    public static Balancer beforeAdmin(Cluster cluster, Path certificate) throws IOException {
+        int port = FreePorts.find(1)[0];
+        return start(
+                cluster,
+                BrokerCluster.HOME.resolve("deploy/haproxy/management.cfg"),
+                port,
+                Map.of(
+                        "LISTEN", "127.0.0.1:" + port,
+                        "CERTIFICATE", certificate.toString(),
+                        "ADMIN", "127.0.0.1:" + cluster.adminPort()));
+    }
+
+    private static Balancer start(Cluster cluster, Path configuration, int port, Map<String, String> environment)
+            throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(PROGRAM, "-db", "-f", configuration.toString());
+        builder.environment().putAll(environment);
         Path log = cluster.folder().resolve("haproxy.log");
         builder.redirectErrorStream(true).redirectOutput(log.toFile());
         Balancer balancer = new Balancer(builder.start(), port, log);

@@ -190,7 +190,7 @@ class TlsIT {
                 .contains("\"protocol\":\"amqp/ssl\"")
                 .contains("\"port\":" + tlsPort);
         assertThat(cluster.ctl(1, "status").out())
-                .contains("port: " + tlsPort + ", protocol: amqp/ssl, purpose: AMQP 0-9-1 and AMQP 1.0 over TLS");
+                .contains("port: " + tlsPort + ", protocol: amqp/ssl, purpose: AMQP 0-9-1 over TLS");
         assertThat(cluster.api("GET", "/api/health/checks/certificate-expiration/1/weeks", "")
                         .status())
                 .isEqualTo(200);

@@ -74,6 +74,7 @@ class GalleryIT {
         take(operator, "queue", "/queues/%2F/orders.new");
         take(operator, "tail", "/queue/tail?in=%2F&name=orders.failed");
         take(operator, "moves", "/queue/moves?in=%2F&name=orders.failed");
+        take(operator, "vhost", "/vhosts/%2F");
         take(operator, "node", "/nodes/" + Cluster.name(1));
         take(operator, "not-found", "/queues/%2F/orders.gone");
         take(operator, "api", "/api/index.html");

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Cookie;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
@@ -31,8 +33,12 @@ final class Operator implements AutoCloseable {
     private final String admin;
 
     Operator(Cluster cluster) throws Exception {
+        this(cluster.adminUrl());
+    }
+
+    Operator(String admin) throws Exception {
         Requirement.needs("chromium-driver", DRIVER.toString(), "--version");
-        this.admin = cluster.adminUrl();
+        this.admin = admin;
         this.browser = open();
     }
 
@@ -40,6 +46,8 @@ final class Operator implements AutoCloseable {
         Files.createDirectories(SCREENSHOTS);
         ChromeOptions options = new ChromeOptions();
         options.setBinary(CHROMIUM.toString());
+        // The CA of the tests is in no trust store.
+        options.setAcceptInsecureCerts(true);
         options.addArguments(
                 "--headless=new",
                 "--window-size=1400,1400",
@@ -59,7 +67,12 @@ final class Operator implements AutoCloseable {
     }
 
     void logsIn() {
-        opens("/login");
+        logsInFor("/login");
+    }
+
+    /** Follows a link, and fills in the login form that it leads to. */
+    void logsInFor(String path) {
+        opens(path);
         browser.findElement(By.id("u")).sendKeys("guest");
         browser.findElement(By.id("p")).sendKeys("guest");
         browser.findElement(By.cssSelector("button.go")).click();
@@ -99,6 +112,14 @@ final class Operator implements AutoCloseable {
             assertThat(text.get()).contains(words);
         });
         return text.get();
+    }
+
+    String address() {
+        return browser.getCurrentUrl();
+    }
+
+    Set<Cookie> cookies() {
+        return browser.manage().getCookies();
     }
 
     void picture(String name) throws IOException {

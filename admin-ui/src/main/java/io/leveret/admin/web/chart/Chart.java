@@ -41,11 +41,16 @@ public record Chart(
     private static final double BOTTOM = 140;
     private static final int GRID_LINES = 4;
     private static final double[] STEPS = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
+    private static final DateTimeFormatter SECOND =
+            DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter DAY =
             DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final long DAY_SECONDS = 86_400;
+
+    /** In a shorter chart, labels without seconds could be equal. */
+    private static final long MINUTES_FROM_SECONDS = 120;
 
     /** Two samples have a gap between them when they are this many times as far apart as usual. */
     private static final int GAP = 4;
@@ -130,8 +135,9 @@ public record Chart(
         Instant first = instants.get(0);
         Instant last = instants.get(instants.size() - 1);
         long seconds = last.getEpochSecond() - first.getEpochSecond();
-        DateTimeFormatter format = seconds > DAY_SECONDS / 2 ? DAY : TIME;
-        return new Times(format.format(first), format.format(first.plusSeconds(seconds / 2)), format.format(last));
+        DateTimeFormatter format = seconds > DAY_SECONDS / 2 ? DAY : seconds < MINUTES_FROM_SECONDS ? SECOND : TIME;
+        return new Times(
+                format.format(first), format.format(first.plusSeconds(seconds / 2)), format.format(last) + " UTC");
     }
 
     /** The next round number, for the top of the axis. */

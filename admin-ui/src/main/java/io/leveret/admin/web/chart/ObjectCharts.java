@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +24,23 @@ import org.jspecify.annotations.Nullable;
  * @param problem why there are no charts; empty when there are
  */
 public record ObjectCharts(List<Chart> charts, String span, String problem) {
+    private static final String MINUTE = "1 minute";
     private static final String MINUTES = "10 minutes";
     private static final String HOUR = "1 hour";
-    private static final int STEPS = 60;
+
+    /** The nodes get a reading every five seconds, so a shorter step would show nothing more. */
+    private static final Map<String, Steps> STEPS = Map.of(
+            MINUTE, new Steps(12, Duration.ofSeconds(5)),
+            MINUTES, new Steps(60, Duration.ofSeconds(10)),
+            HOUR, new Steps(60, Duration.ofMinutes(1)));
+
     private static final String RATE = "/s";
 
     /** A line, with the name that its figure has in the HTTP API. */
     private record Figure(String label, String name) {}
+
+    /** The time axis of a span. */
+    private record Steps(int count, Duration length) {}
 
     /** What a chart shows. */
     private record Plan(String title, String unit, List<Figure> figures) {
@@ -98,9 +110,11 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
      * @param vhost empty for an object that has none in its name
      */
     public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
-        String span = frame.query().value("span").equals(HOUR) ? HOUR : MINUTES;
-        Duration age = span.equals(HOUR) ? Duration.ofHours(1) : Duration.ofMinutes(10);
-        Duration step = age.dividedBy(STEPS);
+        String span =
+                STEPS.containsKey(frame.query().value("span")) ? frame.query().value("span") : MINUTES;
+        Steps steps = Objects.requireNonNull(STEPS.get(span));
+        Duration step = steps.length();
+        Duration age = step.multipliedBy(steps.count());
         List<Plan> plans = plans(kind);
         ControlPath path = ControlPath.of("past", kind.word())
                 .with("vhost", vhost)
@@ -111,8 +125,8 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 .with("step", Long.toString(step.toSeconds()));
         try {
             MetricHistoryView past = queries.get(path, MetricHistoryView.class);
-            List<Instant> instants = IntStream.rangeClosed(1, STEPS)
-                    .mapToObj(i -> frame.now().minus(step.multipliedBy(STEPS - i)))
+            List<Instant> instants = IntStream.rangeClosed(1, steps.count())
+                    .mapToObj(i -> frame.now().minus(step.multipliedBy(steps.count() - i)))
                     .toList();
             return new ObjectCharts(
                     plans.stream().map(plan -> chart(plan, past, instants)).toList(), span, "");
@@ -129,7 +143,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
 
     /** The spans of time that a user can choose. */
     public List<String> spans() {
-        return List.of(MINUTES, HOUR);
+        return List.of(MINUTE, MINUTES, HOUR);
     }
 
     private static String names(List<Plan> plans, boolean areRates) {
@@ -146,7 +160,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
         for (Figure figure : plan.figures()) {
             List<@Nullable Double> kept = past.figures().get(figure.name());
             List<Double> values = new ArrayList<>();
-            for (int i = 0; i < STEPS; i++) {
+            for (int i = 0; i < instants.size(); i++) {
                 Double value = kept == null ? null : kept.get(i);
                 isKnown |= value != null;
                 values.add(value == null ? Double.NaN : value);

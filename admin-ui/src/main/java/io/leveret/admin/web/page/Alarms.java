@@ -62,12 +62,7 @@ public final class Alarms {
                 continue;
             }
             if (Boolean.TRUE.equals(figures.isMemoryAlarm())) {
-                banners.add(
-                        new Banner(
-                                "Memory alarm on " + name + ": publishers are blocked",
-                                Formats.bytes(figures.memoryUsed()) + " used, limit "
-                                        + Formats.bytes(figures.memoryLimit())
-                                        + ". Consumers are not affected. The alarm ends when the memory in use is below the limit."));
+                banners.add(new Banner("Memory alarm on " + name + ": publishers are blocked", memory(figures)));
             }
             if (Boolean.TRUE.equals(figures.isDiskAlarm())) {
                 banners.add(new Banner(
@@ -77,5 +72,16 @@ public final class Alarms {
             }
         }
         return banners;
+    }
+
+    private static String memory(NodeFigures figures) {
+        Long used = figures.memoryUsed();
+        Long limit = figures.memoryLimit();
+        if (used != null && limit != null && used <= limit) {
+            return "The heap is full. Consumers are not affected. The alarm ends when they have freed some of it."
+                    + " For a larger heap, raise -Xmx in LEVERET_JAVA_OPTS.";
+        }
+        return Formats.bytes(used) + " used, limit " + Formats.bytes(limit)
+                + ". Consumers are not affected. The alarm ends when the memory in use is below the limit.";
     }
 }

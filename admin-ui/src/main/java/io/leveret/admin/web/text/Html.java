@@ -43,11 +43,6 @@ public final class Html {
         return open(tag, attributes).text(text).close();
     }
 
-    public Html lineBreak() {
-        written.append("<br>");
-        return this;
-    }
-
     @Override
     public String toString() {
         return written.toString();

@@ -2,6 +2,8 @@ package io.leveret.admin.web.text;
 
 import static io.leveret.model.PercentEncoding.encode;
 
+import java.util.Map;
+
 /** Builds the addresses of pages. */
 public final class Paths {
     private Paths() {}
@@ -24,6 +26,16 @@ public final class Paths {
     /** An exchange's page. */
     public static String exchange(String vhost, String name) {
         return object("exchange", vhost, name.isEmpty() ? Formats.DEFAULT_EXCHANGE : name);
+    }
+
+    /** A vhost's page. */
+    public static String vhost(String name) {
+        return isSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
+    }
+
+    /** Where a form leads that stands both in a list and on the page of a vhost. There it has the field {@code from}. */
+    public static String vhostIfAsked(Map<String, String> fields, String vhost, String list) {
+        return "vhost".equals(fields.get("from")) ? vhost(vhost) : list;
     }
 
     /** A name that cannot be part of a path goes into the query. */

@@ -25,7 +25,7 @@ class ChartTest {
             assertThat(line.now()).isEqualTo("1,000/s");
         });
         assertThat(chart.label()).isEqualTo("Rates, now: Publish 1,000/s");
-        assertThat(chart.times()).isEqualTo(new Chart.Times("12:00", "12:01", "12:02"));
+        assertThat(chart.times()).isEqualTo(new Chart.Times("12:00", "12:01", "12:02 UTC"));
         assertThat(chart.top()).isEqualTo("1 k");
         assertThat(chart.middle()).isEqualTo("500");
     }

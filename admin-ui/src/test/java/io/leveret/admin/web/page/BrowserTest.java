@@ -197,6 +197,53 @@ class BrowserTest extends AdminTest {
                 .isEqualTo("plain");
     }
 
+    @Test
+    void aQueueTakesOneLineAndAVhostOneClick() {
+        browser.get(url("/queues"));
+        assertThat(browser.findElement(By.cssSelector("#queue-rows thead")).getText())
+                .contains("Consumers");
+        assertThat(browser.findElements(By.cssSelector("#queue-rows tbody tr")))
+                .hasSize(3)
+                .allSatisfy(row -> assertThat(row.getSize().height).isLessThan(32));
+
+        new Select(browser.findElement(By.name("shown"))).selectByValue("v1");
+
+        await().until(ExpectedConditions.urlContains("shown=v1"));
+    }
+
+    @Test
+    void fetchedMessagesAreInView() {
+        NODE.on(
+                "POST /queues/%2F/plain/get",
+                request -> FakeNode.json(200, List.of(Map.of("payload", "hello", "payload_encoding", "string"))));
+        browser.get(url("/queues/%2F/plain"));
+        button("Get messages").click();
+
+        WebElement payload = await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("#get pre")));
+        await().until(any ->
+                browser.executeScript("return arguments[0].getBoundingClientRect().bottom < innerHeight", payload));
+    }
+
+    @Test
+    void linksOfRabbitMqLeadToTheirPagesAlsoThroughTheLogin() {
+        browser.manage().deleteAllCookies();
+        browser.get("about:blank");
+        browser.get(url("/#/queues/%2F/plain"));
+        browser.findElement(By.id("u")).sendKeys("guest");
+        browser.findElement(By.id("p")).sendKeys("pw\n");
+        await().until(ExpectedConditions.urlToBe(url("/queues/%2F/plain")));
+
+        Map.of(
+                        "vhosts/%2F", "vhosts/%2F",
+                        "policies/%2F/ttl", "policies?in=%2F&edit=ttl#edit",
+                        "users/guest", "users?edit=guest#add")
+                .forEach((old, page) -> {
+                    browser.get(url("/#/" + old));
+                    await().until(ExpectedConditions.urlToBe(url("/" + page)));
+                });
+        complainsOfNothing();
+    }
+
     /** Waits for the page with this message, which is the answer to the last click. */
     private static void done(String sentence) {
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector(".banner.ok"), sentence));
@@ -219,6 +266,7 @@ class BrowserTest extends AdminTest {
                 "cluster",
                 "users",
                 "vhosts",
+                "vhosts/%2F",
                 "policies",
                 "operator-policies",
                 "definitions",

@@ -88,6 +88,24 @@ class ListsAndChartsTest extends AdminTest {
         assertThat(page.split("<polyline class=\"c1\"", -1)).hasSize(3);
     }
 
+    @Test
+    void theLastMinuteHasSecondsAndATimeZone() throws Exception {
+        NODE.shows(
+                "/past/connection?vhost=&name=c1&levels=&rates=recv_oct%2Csend_oct&age=60&step=5",
+                new MetricHistoryView(Map.of("recv_oct", Collections.nCopies(12, 2_500.0))));
+
+        assertThat(page("/connections/c1?span=1+minute")).containsPattern(">\\d\\d:\\d\\d:\\d\\d UTC</text>");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,0.416,42 %", "0,0,–"})
+    void aQueueShowsItsConsumerCapacity(int consumers, double capacity, String shown) throws Exception {
+        ObjectNode queue = (ObjectNode) Json.tree(Samples.queues().get(2));
+        NODE.shows("/queues/%2F/plain", queue.put("consumers", consumers).put("consumer_capacity", capacity));
+
+        assertThat(page("/queues/%2F/plain")).contains("Consumer capacity</dt><dd>" + shown);
+    }
+
     @ParameterizedTest
     @CsvSource({"/queues/%2F/plain", "/exchanges/%2F/amq.topic", "/channels/c1%20%281%29", "/nodes/rabbit1@localhost"})
     void aPageLivesWhenItsNodeIsTooOldForCharts(String path) throws Exception {

@@ -25,7 +25,8 @@ class VerdictPagesTest extends WithoutBrowserTest {
         for (String path : List.of("/", "/queues", "/queues/%2F/orders.new", "/cluster")) {
             assertThat(get(path).body())
                     .as(path)
-                    .contains("1 of 3 nodes · paused, no majority", "pill bad\">Paused<")
+                    .contains("1 of 3 nodes · paused, no majority")
+                    .containsPattern("pill bad\"[^>]*>Paused<")
                     .contains("Start rabbit1@localhost and rabbit2@localhost.")
                     .doesNotContain(">Safe<", "Nothing to do");
         }

@@ -1,4 +1,4 @@
-package io.leveret.admin.limit;
+package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts connections, channels and queues for the limits on one page. Reads each list at most once. Not thread-safe.
  */
-final class LimitUsage {
+public final class LimitUsage {
     private final BrokerQueries queries;
     private final QueueList queueList;
     private final Map<String, Map<String, Long>> ofVhosts = new HashMap<>();
     private final Map<String, Map<String, Long>> ofUsers = new HashMap<>();
     private @Nullable List<ConnectionView> connections;
 
-    LimitUsage(BrokerQueries queries, QueueList queueList) {
+    public LimitUsage(BrokerQueries queries, QueueList queueList) {
         this.queries = queries;
         this.queueList = queueList;
     }
 
-    long ofVhost(String vhost, String limit) {
+    public long ofVhost(String vhost, String limit) {
         return ofVhosts.computeIfAbsent(
                         limit,
                         key -> key.equals("max-queues")
@@ -41,7 +41,7 @@ final class LimitUsage {
                 .getOrDefault(vhost, 0L);
     }
 
-    long ofUser(String user, String limit) {
+    public long ofUser(String user, String limit) {
         return ofUsers.computeIfAbsent(
                         limit,
                         key -> key.equals("max-channels")

@@ -1,7 +1,7 @@
-package io.leveret.admin.limit;
+package io.leveret.admin.web.page;
 
-import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
+import java.util.List;
 
 /**
  * A limit and its current use.
@@ -13,6 +13,9 @@ import io.leveret.admin.web.text.Formats;
  * @param used how many of the counted objects exist now
  */
 public record LimitRow(String kind, String owner, String limit, int value, long used) {
+    /** The limits that a vhost can have. */
+    public static final List<String> OF_VHOSTS = List.of("max-connections", "max-queues");
+
     /** The share of a limit from which on the page warns. */
     private static final double NEAR = 0.8;
 

@@ -1,0 +1,73 @@
+package io.leveret.admin.vhost;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.QueueList;
+import io.leveret.admin.web.page.LimitRow;
+import io.leveret.admin.web.page.LimitUsage;
+import io.leveret.admin.web.page.NoAccessException;
+import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.model.view.PermissionView;
+import io.leveret.model.view.TopicPermissionView;
+import io.leveret.model.view.UserView;
+import io.leveret.model.view.VhostLimitsView;
+import io.leveret.model.view.VhostView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestParam;
+
+/** The page of one vhost, with its limits and permissions. The pages of limits and of users handle its forms. */
+@Page
+class VhostPage {
+    private static final int NO_LIMIT = -1;
+
+    private final BrokerQueries queries;
+    private final QueueList queueList;
+
+    VhostPage(BrokerQueries queries, QueueList queueList) {
+        this.queries = queries;
+        this.queueList = queueList;
+    }
+
+    @GetMapping("/vhosts/{vhost}")
+    String vhost(@PathVariable String vhost, @ModelAttribute("frame") PageFrame frame, Model model) {
+        NoAccessException.unlessVisible(frame.user(), vhost);
+        ControlPath path = VhostMutations.path(vhost);
+        model.addAttribute("row", new VhostRow(queries.get(path.recent(), VhostView.class)));
+        model.addAttribute("limits", limits(vhost));
+        if (frame.isAdministrator()) {
+            model.addAttribute("permissions", queries.list(path.plus("permissions"), PermissionView.class));
+            model.addAttribute("topics", queries.list(path.plus("topic-permissions"), TopicPermissionView.class));
+            model.addAttribute(
+                    "users",
+                    queries.list(ControlPath.of("users"), UserView.class).stream()
+                            .map(UserView::name)
+                            .toList());
+        }
+        return "vhost/page";
+    }
+
+    /** Takes the name from the query, for names that cannot be part of a path. */
+    @GetMapping("/vhost")
+    String oddVhost(@RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
+        return vhost(name, frame, model);
+    }
+
+    /** Also those that are not set, because their rows tell the use. */
+    private List<LimitRow> limits(String vhost) {
+        Map<String, Integer> set = new HashMap<>();
+        queries.list(ControlPath.of("vhost-limits", vhost), VhostLimitsView.class)
+                .forEach(view -> set.putAll(view.value()));
+        LimitUsage usage = new LimitUsage(queries, queueList);
+        return LimitRow.OF_VHOSTS.stream()
+                .map(limit -> new LimitRow(
+                        "vhost", vhost, limit, set.getOrDefault(limit, NO_LIMIT), usage.ofVhost(vhost, limit)))
+                .toList();
+    }
+}

@@ -1,0 +1,52 @@
+package io.leveret.admin.overview;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.admin.fixture.AdminTest;
+import io.leveret.admin.fixture.PageClient;
+import io.leveret.admin.fixture.Samples;
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.view.ListenerView;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The memory and the ports on the overview. */
+class OverviewPageTest extends AdminTest {
+    @Test
+    void memoryIsShownAgainstTheLimitThatComesFirst() throws Exception {
+        ObjectNode roomy = node(Samples.N1).put("mem_limit", 10_000_000_000L);
+        ObjectNode old = node(Samples.N3).put("mem_limit", 9_000_000_000L).without("heap_max");
+        NODE.shows("/nodes", List.of(roomy, node(Samples.N2), old));
+
+        assertThat(overview())
+                .contains(">145 MB, heap 60 MB of 2.3 GB<", ">145 MB of 1.0 GB<", ">145 MB of 9.0 GB<")
+                .doesNotContain("10 GB");
+    }
+
+    @Test
+    void anAlarmBelowTheWatermarkNamesTheHeap() throws Exception {
+        ObjectNode over = node(Samples.N2).put("mem_alarm", true).put("mem_limit", 100_000_000L);
+        NODE.shows("/nodes", List.of(node(Samples.N1).put("mem_alarm", true), over));
+
+        assertThat(overview()).containsSubsequence("The heap is full", "145 MB used, limit 100 MB");
+    }
+
+    @Test
+    void httpIsThePortOfTheAdmin() throws Exception {
+        ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
+        overview.set("listeners", Json.tree(List.of(new ListenerView(Samples.N1, "http", "::", 15681))));
+        NODE.shows("/overview", overview);
+
+        assertThat(overview())
+                .contains("<dt>control API</dt><dd>15681<", "<dt>http (UI and HTTP API)</dt><dd>" + port + "<");
+    }
+
+    private static ObjectNode node(String name) {
+        return (ObjectNode) Json.tree(Samples.node(name, true));
+    }
+
+    private String overview() throws Exception {
+        return PageClient.loggedIn(port, "guest").get("/").body();
+    }
+}
