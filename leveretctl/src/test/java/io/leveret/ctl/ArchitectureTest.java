@@ -15,6 +15,7 @@ class ArchitectureTest {
             "io.leveret.ctl",
             "io.leveret.ctl.verb",
             "io.leveret.ctl.backup",
+            "io.leveret.ctl.local",
             "io.leveret.ctl.command",
             "io.leveret.ctl.client");
 

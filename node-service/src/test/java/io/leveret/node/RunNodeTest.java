@@ -25,7 +25,7 @@ class RunNodeTest {
     /** The output of a command that stands in for java. */
     private String run(String script, String command, Map<String, String> given)
             throws IOException, InterruptedException {
-        Path java = folder.resolve("java");
+        Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n" + command + "\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         ProcessBuilder builder = new ProcessBuilder("../bin/" + script);
@@ -33,7 +33,7 @@ class RunNodeTest {
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(each -> each.startsWith("LC_"));
         builder.environment().putAll(given);
-        builder.environment().put("PATH", folder + ":" + System.getenv("PATH"));
+        builder.environment().put("PATH", java.getParent() + ":" + System.getenv("PATH"));
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
@@ -47,6 +47,15 @@ class RunNodeTest {
         assertThat(locale(Map.of("LC_MESSAGES", "de_DE.UTF-8", "LC_CTYPE", "fr_FR.UTF-8")))
                 .isEqualTo("C, fr_FR.UTF-8, none");
         assertThat(locale(Map.of("LC_ALL", "de_DE.UTF-8"))).isEqualTo("C, de_DE.UTF-8, none");
+    }
+
+    /** Java 25 warns of this option, and a later one will refuse it. */
+    @Test
+    void onlyAJavaThatKnowsTheSamplingIntervalGetsIt() throws IOException, InterruptedException {
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"21.0.4\"\n");
+        assertThat(run("run-node", "echo \"$@\"", Map.of())).contains("PerfDataSamplingInterval");
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        assertThat(run("run-node", "echo \"$@\"", Map.of())).doesNotContain("PerfDataSamplingInterval");
     }
 
     @ParameterizedTest

@@ -1,0 +1,110 @@
+package io.leveret.ctl.local;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/** Reads the arguments of {@code bin/leveret}, and runs the command. */
+public final class LocalCommand {
+    private static final int EXIT_FAILED = 1;
+    private static final int EXIT_USAGE = 64;
+    private static final String USAGE = """
+            usage: bin/leveret up [--nodes N] [--data DIR]   start N nodes (default 3) and the admin, wait until ready
+                   bin/leveret up --nodes 2 --witness        the same, with one more node that only votes
+                   bin/leveret add [--witness]               start one more node, which joins the cluster
+                   bin/leveret remove NODE [--force]         take a node out for good; --force: delete the messages that only it has
+                   bin/leveret down                          stop all nodes and the admin
+                   bin/leveret kill NODE                     kill a node (kill -9)
+                   bin/leveret stop NODE | start NODE        stop a node gracefully, start it again
+                   bin/leveret status                        show which processes run
+            NODE is rabbit1, rabbit2, … or admin. 'start' and 'add' use the settings of the last 'up'.
+            The data directory is --data DIR, or $LEVERET_DATA, or .leveret beside bin. In a checkout, 'up' builds first.
+            """;
+
+    private final List<String> words = new ArrayList<>();
+    private OptionalInt nodes = OptionalInt.empty();
+    private String data = "";
+    private boolean isWitness;
+    private boolean isForced;
+
+    private LocalCommand() {}
+
+    /** @param arguments the folder above {@code bin}, and then the user's arguments */
+    public static void main(String[] arguments) {
+        List<String> all = List.of(arguments);
+        System.exit(run(Path.of(all.get(0)), all.subList(1, all.size()), System.getenv(), System.out, System.err));
+    }
+
+    /** @return the exit status */
+    static int run(
+            Path home, List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
+        try {
+            LocalCommand command = new LocalCommand();
+            command.data = environment.getOrDefault("LEVERET_DATA", "");
+            command.read(arguments.iterator());
+            if (command.words.stream().anyMatch(List.of("-h", "--help", "help")::contains)) {
+                out.print(USAGE);
+                return 0;
+            }
+            Path data = command.data.isEmpty()
+                    ? home.resolve(".leveret")
+                    : Path.of(command.data).toAbsolutePath().normalize();
+            if (command.runOn(new LocalCluster(home, data, environment, out, err))) {
+                return 0;
+            }
+            err.print(USAGE);
+            return EXIT_USAGE;
+        } catch (LocalFailure e) {
+            err.println("leveret: " + e.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            err.println("leveret: " + e);
+        }
+        return EXIT_FAILED;
+    }
+
+    private void read(Iterator<String> arguments) {
+        while (arguments.hasNext()) {
+            String word = arguments.next();
+            switch (word) {
+                case "--nodes" ->
+                    nodes = OptionalInt.of(Integer.parseInt(value(arguments, "[1-9]", "--nodes takes 1 to 9")));
+                case "--data" -> data = value(arguments, ".+", "--data takes a directory");
+                case "--witness" -> isWitness = true;
+                case "--force" -> isForced = true;
+                default -> words.add(word);
+            }
+        }
+    }
+
+    private static String value(Iterator<String> arguments, String pattern, String otherwise) {
+        String value = arguments.hasNext() ? arguments.next() : "";
+        if (!value.matches(pattern)) {
+            throw new LocalFailure(otherwise);
+        }
+        return value;
+    }
+
+    /** @return whether the words are a command */
+    private boolean runOn(LocalCluster cluster) throws IOException {
+        switch (words.isEmpty() ? "" : words.get(0) + " NODE".repeat(words.size() - 1)) {
+            case "up" -> cluster.up(nodes, isWitness);
+            case "add" -> cluster.add(isWitness);
+            case "down" -> cluster.down();
+            case "status" -> cluster.status();
+            case "kill NODE" -> cluster.kill(words.get(1));
+            case "stop NODE" -> cluster.stop(words.get(1));
+            case "start NODE" -> cluster.start(words.get(1));
+            case "remove NODE" -> cluster.remove(words.get(1), isForced);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+}

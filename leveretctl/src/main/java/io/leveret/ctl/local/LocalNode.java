@@ -1,0 +1,43 @@
+package io.leveret.ctl.local;
+
+/** A node of the local cluster. Its name and its ports follow from its number. Pure. */
+record LocalNode(int number) {
+    /** The ports of a tenth node would be those of others. */
+    static final int NUMBER_MAX = 9;
+
+    /** @param name such as {@code rabbit2} or {@code rabbit2@localhost} */
+    static LocalNode named(String name) {
+        String number = name.replaceFirst("@.*", "").replaceFirst("^rabbit", "");
+        if (!number.matches("[1-9][0-9]{0,8}")) {
+            throw new LocalFailure("there is no node '" + name + "'. Nodes are rabbit1, rabbit2, …");
+        }
+        return new LocalNode(Integer.parseInt(number));
+    }
+
+    String name() {
+        return "rabbit" + number;
+    }
+
+    String fullName() {
+        return name() + "@localhost";
+    }
+
+    int amqpPort() {
+        return 5671 + number;
+    }
+
+    int controlPort() {
+        return 15680 + number;
+    }
+
+    /** Its entry in {@code LEVERET_INITIAL_MEMBERS}. */
+    String member() {
+        return fullName() + "=127.0.0.1:" + (25671 + number) + ":" + (5700 + number) + ":" + (25680 + number) + ":"
+                + controlPort();
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}
