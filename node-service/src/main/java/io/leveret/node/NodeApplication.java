@@ -5,11 +5,14 @@ import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.config.ConfigException;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.lifecycle.AdminPort;
 import io.leveret.node.log.NodeLog;
+import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NamedThreads;
 import java.io.File;
 import java.io.IOException;
 import java.security.Security;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.system.ApplicationPid;
@@ -27,6 +30,11 @@ public final class NodeApplication {
 
     private static final int EXIT_FAILED = 1;
     private static final String NAMES_KEPT_SECONDS = "5";
+
+    /** The image sets this system property when it runs node and admin in one container. */
+    private static final String HAS_ADMIN = "leveret.has.admin";
+
+    private static final int ADMIN_START_SECONDS = 180;
 
     private NodeApplication() {}
 
@@ -62,6 +70,24 @@ public final class NodeApplication {
         }
         if (settings.environment().containsKey(SystemdNotice.SOCKET)) {
             SystemdNotice.ready();
+        }
+        if (Boolean.getBoolean(HAS_ADMIN)) {
+            awaitAdmin(settings.environment());
+        }
+        // Testcontainers and scripts wait for these words of RabbitMQ.
+        LOG.info("Server startup complete");
+    }
+
+    /** Who has read the line may use the HTTP API at once, as with RabbitMQ. */
+    private static void awaitAdmin(Map<String, String> settings) {
+        try {
+            if (!new AdminPort(settings).awaitOpen(ADMIN_START_SECONDS)) {
+                LOG.warn("the admin has not opened its port after {} s", ADMIN_START_SECONDS);
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.warn("LEVERET_ADMIN_PORT is no port: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Interruption.keep();
         }
     }
 

@@ -84,7 +84,8 @@ class ScriptsIT {
 
     @Test
     void theLogIsReadRotatedAndMadeQuieter() throws Exception {
-        assertThat(shell("bin/leveretctl log_tail -N 1000")).contains("rabbit1@localhost accepts clients");
+        assertThat(shell("bin/leveretctl log_tail -N 1000"))
+                .contains("rabbit1@localhost accepts clients", "Server startup complete");
         shell(
                 "for each in 'set_log_level warning' rotate_logs suspend_listeners resume_listeners; do bin/leveretctl $each; done");
         assertThat(shell("cat $(bin/leveretctl -q log_location)"))
