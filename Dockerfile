@@ -9,7 +9,10 @@ COPY shared-model/pom.xml shared-model/
 COPY node-service/pom.xml node-service/
 COPY admin-ui/pom.xml admin-ui/
 COPY leveretctl/pom.xml leveretctl/
+COPY leveret-junit/pom.xml leveret-junit/
+COPY deploy/archive/pom.xml deploy/archive/
 COPY deploy/debian/pom.xml deploy/debian/
+COPY deploy/rpm/pom.xml deploy/rpm/
 COPY system-tests/pom.xml system-tests/
 RUN $BUILD && rm -rf ./*/target
 
@@ -17,6 +20,9 @@ COPY . .
 RUN $BUILD && deploy/docker/lay-out /layers && rm -rf ./*/target
 
 FROM eclipse-temurin:17-jre-noble
+# rabbitmqadmin needs Python.
+RUN command -v python3 \
+ || { apt-get update && apt-get install --yes --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*; }
 # The user and the folders are those of RabbitMQ's image, so that its volumes and mounts fit. Any user may write to the folders,
 # because some platforms choose the user themselves. The files in them are for their owner only.
 RUN groupadd --system --gid 999 rabbitmq \

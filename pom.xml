@@ -14,6 +14,8 @@
   <packaging>pom</packaging>
   <name>Leveret</name>
   <description>An AMQP 0-9-1 broker cluster with mirrored queues.</description>
+  <!-- Otherwise the packages would name Spring Boot's address as ours. -->
+  <url/>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -26,7 +28,10 @@
     <module>node-service</module>
     <module>admin-ui</module>
     <module>leveretctl</module>
+    <module>leveret-junit</module>
+    <module>deploy/archive</module>
     <module>deploy/debian</module>
+    <module>deploy/rpm</module>
     <module>system-tests</module>
   </modules>
 
@@ -69,6 +74,10 @@
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
     <!-- Builds the package for Debian in Java, so that the build needs no dpkg. -->
     <jdeb.version>1.14</jdeb.version>
+    <!-- Builds the RPM in Java, so that the build needs no rpmbuild. -->
+    <rpm-plugin.version>1.12.0</rpm-plugin.version>
+    <!-- Last one that runs on Maven 3.8. -->
+    <license-plugin.version>2.7.1</license-plugin.version>
     <jacoco.version>0.8.13</jacoco.version>
     <!-- The JUnit tags that Surefire and Failsafe leave out. The profiles "ci" and "all" add them. -->
     <excludedGroups>ci,long</excludedGroups>
@@ -232,8 +241,16 @@
     </profile>
 
     <!-- The tiers of tests: docs/internals/testing.md. -->
-    <profile><id>ci</id><properties><excludedGroups>long</excludedGroups></properties></profile>
-    <profile><id>all</id><properties><excludedGroups/></properties></profile>
+    <profile>
+      <id>ci</id>
+      <properties><excludedGroups>long</excludedGroups></properties>
+      <modules><module>examples/spring-failover</module></modules>
+    </profile>
+    <profile>
+      <id>all</id>
+      <properties><excludedGroups/></properties>
+      <modules><module>examples/spring-failover</module></modules>
+    </profile>
 
     <!-- Tests that are asked for by tag or by name run whatever their tier, and no others do. -->
     <profile>

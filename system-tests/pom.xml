@@ -10,6 +10,8 @@
   <artifactId>system-tests</artifactId>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
+    <dependency><groupId>io.leveret</groupId><artifactId>leveret-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-rabbitmq</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><scope>test</scope></dependency>

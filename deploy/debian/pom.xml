@@ -13,12 +13,11 @@
   <description>The package for Debian: docs/install/debian.md.</description>
   <properties>
     <top>${project.basedir}/../..</top>
+    <programs>${top}/deploy/archive/target/root/usr/share/leveret</programs>
   </properties>
   <dependencies>
-    <!-- Maven builds these first. -->
-    <dependency><groupId>io.leveret</groupId><artifactId>node-service</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.leveret</groupId><artifactId>admin-ui</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.leveret</groupId><artifactId>leveretctl</artifactId><version>${project.version}</version></dependency>
+    <!-- Maven builds it first. -->
+    <dependency><groupId>io.leveret</groupId><artifactId>archive</artifactId><version>${project.version}</version><type>pom</type></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -40,39 +39,23 @@
               <compression>none</compression>
               <dataSet>
                 <data>
-                  <type>file</type><src>${top}/node-service/target/node-service-${project.version}.jar</src>
-                  <dst>/usr/share/leveret/node-service.jar</dst>
+                  <type>directory</type><src>${programs}</src><includes>bin/*</includes><excludes>bin/*.json</excludes>
+                  <mapper><type>perm</type><prefix>/usr/share/leveret</prefix><filemode>755</filemode></mapper>
                 </data>
                 <data>
-                  <type>file</type><src>${top}/admin-ui/target/admin-ui-${project.version}.jar</src>
-                  <dst>/usr/share/leveret/admin-ui.jar</dst>
+                  <type>directory</type><src>${programs}</src><includes>*.jar,bin/*.json,leveretctl/**,legal/**</includes>
+                  <mapper><type>perm</type><prefix>/usr/share/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
                   <type>file</type><src>${top}/LICENSE</src>
                   <dst>/usr/share/doc/leveret/copyright</dst>
                 </data>
                 <data>
-                  <type>directory</type><src>${top}/leveretctl/target</src><includes>*.jar,lib/*.jar</includes>
-                  <mapper><type>perm</type><prefix>/usr/share/leveret/leveretctl</prefix><filemode>644</filemode></mapper>
-                </data>
-                <data>
-                  <type>directory</type><src>${top}/bin</src><includes>run-node,prepare-node,run-admin,leveretctl</includes>
-                  <mapper><type>perm</type><prefix>/usr/share/leveret/bin</prefix><filemode>755</filemode></mapper>
-                </data>
-                <data>
-                  <type>file</type><src>${top}/bin/compiler-directives.json</src>
-                  <dst>/usr/share/leveret/bin/compiler-directives.json</dst>
-                </data>
-                <data>
-                  <type>directory</type><src>${project.basedir}/src/bin</src>
-                  <mapper><type>perm</type><prefix>/usr/share/leveret/bin</prefix><filemode>755</filemode></mapper>
-                </data>
-                <data>
-                  <type>directory</type><src>${project.basedir}/src/systemd</src>
+                  <type>directory</type><src>${top}/deploy/linux/systemd</src>
                   <mapper><type>perm</type><prefix>/lib/systemd/system</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${project.basedir}/src/etc</src><conffile>true</conffile>
+                  <type>directory</type><src>${top}/deploy/linux/etc</src><conffile>true</conffile>
                   <mapper><type>perm</type><prefix>/etc/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>

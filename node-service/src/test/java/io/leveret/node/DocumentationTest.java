@@ -26,7 +26,7 @@ class DocumentationTest {
     private static final Pattern READ = Pattern.compile("\"(LEVERET_\\w+)\"|\\$\\{?(LEVERET_\\w+)");
 
     private static final List<String> MODULES =
-            List.of("shared-model", "node-service", "admin-ui", "leveretctl", "system-tests");
+            List.of("shared-model", "node-service", "admin-ui", "leveretctl", "leveret-junit", "system-tests");
     private static final List<String> FOR_ENGINEERS =
             List.of("ARCHITECTURE.md", "BENCHMARKS.md", "CONTRIBUTING.md", "DECISIONS.md", "docs/internals");
 

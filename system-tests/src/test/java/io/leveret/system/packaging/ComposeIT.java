@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Schedule;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code docker-compose.yml} with a real Docker engine. {@link ContainersIT} has the tests that take longer. */
+/** Runs {@code docker-compose.yml} and Testcontainers with a real Docker engine. {@link ContainersIT} has the tests that take longer. */
 @Tag("ci")
 @Tag("containers")
 @Order(Schedule.LATE)
@@ -21,11 +25,44 @@ class ComposeIT {
     private static final int NODES_AND_ADMIN = 4;
 
     @AutoClose
-    private DockerEngine engine;
+    private static DockerEngine engine;
+
+    @BeforeAll
+    static void start() throws Exception {
+        engine = DockerEngine.withBuiltJars();
+    }
+
+    /** Nothing is pulled, and the empty /run and home leave Testcontainers no other engine to fall back to. */
+    @Test
+    void testcontainersStartsTheImageAsRabbitMq(@TempDir Path home) throws Exception {
+        engine.docker("build", "--tag", "leveret", Cluster.HOME.toString());
+        engine.docker("network", "create", "tests");
+        try {
+            engine.run(
+                    Map.of(
+                            "TESTCONTAINERS_RYUK_DISABLED", "true",
+                            "TESTCONTAINERS_CHECKS_DISABLE", "true",
+                            "TESTCONTAINERS_HOST_OVERRIDE", engine.address()),
+                    "unshare",
+                    "--mount",
+                    "sh",
+                    "-ec",
+                    "mount -t tmpfs run /run; exec java \"$@\"",
+                    "java",
+                    "-XX:TieredStopAtLevel=1",
+                    "-Duser.home=" + home,
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    TestcontainersJob.class.getName(),
+                    "tests");
+        } finally {
+            engine.docker("network", "prune", "--force");
+        }
+        engine.tell("Testcontainers");
+    }
 
     @Test
     void containersKeepTheirMessagesWhenAddressesChange() throws Exception {
-        engine = DockerEngine.withBuiltJars();
         try (ComposeProject project = ComposeProject.ours(engine, "docker-compose.yml")) {
             project.compose("up", "--detach");
             project.awaitHealthy(NODES_AND_ADMIN);

@@ -9,12 +9,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Installs, upgrades and removes the package in a container with Debian. */
+/** Installs, upgrades and removes the Debian package and the RPM in a container with Debian. */
 @Tag("long")
 @Tag("containers")
 class DebianIT {
     private static final String MACHINE = "machine";
     private static final String PACKAGE = Cluster.HOME.resolve("deploy/debian/target/leveret.deb") + ":/leveret.deb:ro";
+    private static final String RPM = Cluster.HOME.resolve("deploy/rpm/target/leveret.rpm") + ":/leveret.rpm:ro";
 
     /** The container has its own namespace of control groups, and systemd must write to it. */
     private static final String BOOT = """
@@ -76,6 +77,27 @@ class DebianIT {
         assertThat(shell("cat /etc/leveret/secret")).isEqualTo(secret);
     }
 
+    /** Debian's rpm knows nothing of the packages that are there, so it cannot check the dependencies. */
+    @Test
+    void systemdRunsTheRpmFromInstallationToRemoval() throws Exception {
+        boot(BOOT);
+        engine.await("systemd runs").untilAsserted(() -> shell("systemctl is-active basic.target"));
+
+        shell("rpm --install --nodeps /leveret.rpm; systemctl enable --now leveret; rabbitmqctl add_vhost kept");
+        assertThat(shell("stat -c '%G %a' /etc/leveret /etc/leveret/secret")).isEqualTo("leveret 750\nleveret 640");
+
+        shell("echo 'listeners.tcp.default = 5699' >>/etc/leveret/rabbitmq.conf");
+        shell("rpm --upgrade --force --nodeps /leveret.rpm");
+        assertThat(shell("systemctl is-active leveret leveret-admin || true")).isEqualTo("active\ninactive");
+        assertThat(shell("rabbitmq-diagnostics listeners; rabbitmqctl list_vhosts"))
+                .contains("5699", "kept");
+
+        shell(
+                "rpm --erase leveret; test -s /etc/leveret/secret -a -d /var/lib/leveret/node -a ! -e /usr/share/leveret");
+        assertThat(shell("pgrep -u leveret || command -v rabbitmqctl || echo gone"))
+                .isEqualTo("gone");
+    }
+
     @Test
     void theCommandOfTheUnitRunsWithoutSystemd() throws Exception {
         boot("sleep infinity");
@@ -106,6 +128,7 @@ class DebianIT {
                 "--cgroupns=private",
                 "--tmpfs=/run",
                 "--volume=" + PACKAGE,
+                "--volume=" + RPM,
                 "debian-with-systemd",
                 "sh",
                 "-ec",

@@ -1,0 +1,186 @@
+package io.leveret.junit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * A cluster of real node processes on free ports of the loopback address, with the user {@code guest}/{@code guest}.
+ *
+ * <pre>{@code
+ * @RegisterExtension
+ * static final LeveretCluster CLUSTER = LeveretCluster.ofNodes(3).withPolicy("^orders", "{\"ha-mode\":\"all\"}");
+ * }</pre>
+ *
+ * In a static field it serves all tests of the class, and killed nodes return before each. In an instance field each test gets a
+ * new cluster. Any thread.
+ */
+public final class LeveretCluster
+        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+    private static final int NODES_MAX = 9;
+
+    private final int size;
+    private final Map<String, String> settings = new HashMap<>();
+    private final List<List<String>> policies = new ArrayList<>();
+    private @Nullable RunningCluster running;
+
+    /** The id of the class or test with which the cluster ends. Nested classes have callbacks of their own. */
+    private @Nullable String owner;
+
+    private interface Step<T> {
+        T on(RunningCluster cluster) throws IOException;
+    }
+
+    private LeveretCluster(int size) {
+        this.size = size;
+    }
+
+    /** @param count 1 to 9. A failover needs 3. */
+    public static LeveretCluster ofNodes(int count) {
+        if (count < 1 || count > NODES_MAX) {
+            throw new IllegalArgumentException("a cluster has 1 to " + NODES_MAX + " nodes, not " + count);
+        }
+        return new LeveretCluster(count);
+    }
+
+    /** Adds a policy, as {@code rabbitmqctl set_policy} does. Of two that match, the later one applies. */
+    public synchronized LeveretCluster withPolicy(String pattern, String definitionJson) {
+        requireUnstarted();
+        String number = Integer.toString(policies.size() + 1);
+        policies.add(List.of("set_policy", "--priority", number, "--", "policy-" + number, pattern, definitionJson));
+        return this;
+    }
+
+    /** Gives all nodes an environment variable, such as {@code LEVERET_HEARTBEAT}. */
+    public synchronized LeveretCluster withSetting(String variable, String value) {
+        requireUnstarted();
+        settings.put(variable, value);
+        return this;
+    }
+
+    /** The AMQP ports of the nodes on 127.0.0.1. */
+    public List<Integer> ports() {
+        return run(RunningCluster::ports);
+    }
+
+    /** The AMQP addresses as {@code host:port,host:port}, for {@code spring.rabbitmq.addresses} or {@code Address.parseAddresses}. */
+    public String addresses() {
+        return ports().stream().map(port -> Node.HOST + ":" + port).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Kills the node that leads this queue of the default vhost, as {@code kill -9} does. Returns when the process is gone, which
+     * is before a mirror has taken over.
+     *
+     * @return the AMQP port of that node
+     */
+    public int killLeaderOf(String queue) {
+        return run(cluster -> {
+            Node leader = cluster.leaderOf(queue);
+            leader.kill();
+            return leader.amqpPort;
+        });
+    }
+
+    /** Starts the killed nodes with their data and ports, and waits until they accept clients. */
+    public void restartKilledNodes() {
+        run(cluster -> {
+            if (cluster.hasKilledNodes()) {
+                cluster.startAll();
+            }
+            return cluster;
+        });
+    }
+
+    /**
+     * Runs {@code rabbitmqctl -q} against a running node.
+     *
+     * @return its standard output
+     * @throws IllegalStateException if the command fails
+     */
+    public String rabbitmqctl(String... words) {
+        return run(cluster -> cluster.ctl(List.of(words)));
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        begin(context);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        begin(context);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        end(context);
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        end(context);
+    }
+
+    private synchronized void begin(ExtensionContext context) {
+        if (owner == null) {
+            owner = context.getUniqueId();
+        }
+        restartKilledNodes();
+    }
+
+    private synchronized void end(ExtensionContext context) {
+        if (context.getUniqueId().equals(owner)) {
+            owner = null;
+            if (running != null) {
+                running.end();
+                running = null;
+            }
+        }
+    }
+
+    /** Starts the cluster first if need be, because Spring may ask for the addresses before JUnit's first callback. */
+    private synchronized <T> T run(Step<T> step) {
+        try {
+            if (running == null) {
+                running = start();
+            }
+            return step.on(running);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private RunningCluster start() throws IOException {
+        RunningCluster cluster = new RunningCluster(size, settings);
+        boolean isUsable = false;
+        try {
+            cluster.startAll();
+            for (List<String> each : policies) {
+                cluster.ctl(each);
+            }
+            isUsable = true;
+            return cluster;
+        } finally {
+            if (!isUsable) {
+                cluster.end();
+            }
+        }
+    }
+
+    private void requireUnstarted() {
+        if (running != null) {
+            throw new IllegalStateException("the cluster runs already. Configure it where its field is declared");
+        }
+    }
+}

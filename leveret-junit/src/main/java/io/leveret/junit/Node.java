@@ -1,0 +1,80 @@
+package io.leveret.junit;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One node, which keeps its ports and its data from one process to the next. Owned by its cluster. */
+final class Node {
+    static final String HOST = "127.0.0.1";
+    private static final int ANSWER_MILLIS = 5_000;
+    private static final int LOG_LINES = 30;
+
+    final String name;
+    final int amqpPort = FreePorts.next();
+    final int controlPort = FreePorts.next();
+
+    /** Its entry in the list of members. */
+    final String member;
+
+    private final Path data;
+    private final Path log;
+    private @Nullable Process process;
+
+    Node(int number, Path folder) {
+        name = "rabbit" + number + "@localhost";
+        member = name + "=" + HOST + ":" + FreePorts.next() + ":" + FreePorts.next() + ":" + FreePorts.next() + ":"
+                + controlPort;
+        data = folder.resolve(name);
+        log = folder.resolve(name + ".log");
+    }
+
+    void start(Programs programs, Map<String, String> common) throws IOException {
+        Map<String, String> settings = new HashMap<>(common);
+        settings.put("LEVERET_NODE_NAME", name);
+        settings.put("LEVERET_DATA", data.toString());
+        settings.put("LEVERET_AMQP_PORT", Integer.toString(amqpPort));
+        process = programs.startNode(settings, log);
+    }
+
+    boolean runs() {
+        return process != null && process.isAlive();
+    }
+
+    void kill() {
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    boolean isReady() {
+        try {
+            URI uri = URI.create("http://" + HOST + ":" + controlPort + "/actuator/health/readiness");
+            HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(ANSWER_MILLIS);
+            connection.setReadTimeout(ANSWER_MILLIS);
+            try {
+                return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+            } finally {
+                connection.disconnect();
+            }
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    String endOfLog() throws IOException {
+        List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
+    }
+}

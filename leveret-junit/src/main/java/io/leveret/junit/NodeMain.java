@@ -1,0 +1,27 @@
+package io.leveret.junit;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The main class of a node's process. It ends the node when the test's JVM is gone, even after {@code kill -9}. */
+final class NodeMain {
+    private NodeMain() {}
+
+    public static void main(String[] arguments) throws ReflectiveOperationException {
+        Thread watch = new Thread(NodeMain::haltWhenInputCloses, "parent-watch");
+        watch.setDaemon(true);
+        watch.start();
+        Class.forName("io.leveret.node.NodeApplication")
+                .getMethod("main", String[].class)
+                .invoke(null, (Object) arguments);
+    }
+
+    private static void haltWhenInputCloses() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            System.err.println("the pipe from the test is broken: " + e);
+        }
+        Runtime.getRuntime().halt(1);
+    }
+}

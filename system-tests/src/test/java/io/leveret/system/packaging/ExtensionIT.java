@@ -1,0 +1,71 @@
+package io.leveret.system.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.MessageProperties;
+import io.leveret.junit.LeveretCluster;
+import io.leveret.system.harness.Cluster;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The JUnit extension with one node. {@code examples/spring-failover} has a failover among three. */
+@Tag("ci")
+class ExtensionIT {
+    private static final String QUEUE = "订单 \"1\" #\\";
+
+    @RegisterExtension
+    static final LeveretCluster CLUSTER = LeveretCluster.ofNodes(1)
+            .withSetting("LEVERET_HEARTBEAT", "17")
+            .withPolicy("^订单", "{\"max-length\": 1}")
+            .withPolicy("^订单 \"\\d", "{\"max-length\": 2}");
+
+    @Test
+    void aKilledNodeReturnsWithItsPortAndItsMessages() throws Exception {
+        int port = CLUSTER.ports().get(0);
+        try (Connection connection = Cluster.connectTo(port)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(QUEUE, true, false, false, null);
+            channel.confirmSelect();
+            for (int i = 0; i < 3; i++) {
+                channel.basicPublish("", QUEUE, MessageProperties.PERSISTENT_BASIC, new byte[1]);
+            }
+            channel.waitForConfirmsOrDie();
+            assertThat(connection.getHeartbeat()).isEqualTo(17);
+        }
+
+        assertThat(CLUSTER.killLeaderOf(QUEUE)).isEqualTo(port);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> CLUSTER.rabbitmqctl("status"))
+                .withMessageContaining("no node runs");
+        CLUSTER.restartKilledNodes();
+
+        try (Connection connection = Cluster.connectTo(port)) {
+            assertThat(connection.createChannel().messageCount(QUEUE)).isEqualTo(2);
+        }
+    }
+
+    @Nested
+    class Mistakes {
+        @Test
+        void areNamed() {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> CLUSTER.killLeaderOf("none"))
+                    .withMessageContaining("no queue 'none'");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> CLUSTER.withPolicy(".", "{}"))
+                    .withMessageContaining("runs already");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> CLUSTER.rabbitmqctl("delete_user", "nobody"))
+                    .withMessageContaining("nobody");
+            assertThatIllegalStateException()
+                    .isThrownBy(LeveretCluster.ofNodes(1).withSetting("LEVERET_HEARTBEAT", "often")::ports)
+                    .withMessageContaining("LEVERET_HEARTBEAT");
+        }
+    }
+}
