@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ public final class ProcessFigures {
                 rates.gauge(Window.Figures.NODES, facts.node(), "mem_used", memory),
                 facts.memoryLimitBytes().getAsLong(),
                 facts.isMemoryLow().getAsBoolean(),
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
+                heapUsed(),
                 Runtime.getRuntime().maxMemory(),
                 free,
                 rates.gauge(Window.Figures.NODES, facts.node(), "disk_free", free),
@@ -89,6 +90,15 @@ public final class ProcessFigures {
                 MECHANISMS,
                 applications(),
                 ioTimes());
+    }
+
+    /** Without new objects, like the memory in use: nearly all of them are garbage. */
+    private static long heapUsed() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool ->
+                        pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
+                .mapToLong(pool -> pool.getUsage().getUsed())
+                .sum();
     }
 
     private List<Application> applications() {

@@ -103,7 +103,7 @@ class ListsAndChartsTest extends AdminTest {
         ObjectNode queue = (ObjectNode) Json.tree(Samples.queues().get(2));
         NODE.shows("/queues/%2F/plain", queue.put("consumers", consumers).put("consumer_capacity", capacity));
 
-        assertThat(page("/queues/%2F/plain")).contains("Consumer capacity</dt><dd>" + shown);
+        assertThat(page("/queues/%2F/plain")).contains(">capacity " + shown);
     }
 
     @ParameterizedTest
