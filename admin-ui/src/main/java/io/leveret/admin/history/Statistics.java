@@ -122,7 +122,8 @@ public class Statistics {
         }
     }
 
-    private void keep(StatisticsSample.Sample sample) {
+    /** Stores a sample, and deletes those that are a week older. */
+    public void keep(StatisticsSample.Sample sample) {
         try {
             samples.save(new StatisticsSample(sample));
             samples.deleteOlderThan(sample.takenAt().minus(KEPT_FOR));

@@ -4,15 +4,16 @@ import java.time.Instant;
 import java.util.List;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.Modifying;
-import org.springframework.data.jpa.repository.Query;
+import org.springframework.data.jpa.repository.NativeQuery;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The table of samples. */
 interface StatisticsRepository extends JpaRepository<StatisticsSample, Long> {
     List<StatisticsSample> findByTakenAtAfterOrderByTakenAt(Instant from);
 
+    /** Plain SQL, because Spring would load a parser of 500 classes for one line of JPQL. */
     @Modifying
     @Transactional
-    @Query("delete from StatisticsSample s where s.takenAt < :before")
+    @NativeQuery("delete from statistics_sample where taken_at < :before")
     void deleteOlderThan(Instant before);
 }

@@ -33,14 +33,15 @@ public final class Programs {
         Path packaged = packaged(checkout, module);
         Path folder = packaged.resolveSibling("unpacked");
         // An archive takes as long as ten starts save, and an earlier release does not start so often.
-        boolean hasArchive = checkout.equals(BrokerCluster.HOME) && module.equals("node-service");
+        boolean hasArchive = checkout.equals(BrokerCluster.HOME);
+        String prepare = module.equals("admin-ui") ? "bin/prepare-admin" : "bin/prepare-node";
         Path jar = folder.resolve(module + ".jar");
         synchronized (LOCKS.computeIfAbsent(folder, key -> new Object())) {
             Path done = folder.resolve("done");
             if (!Files.exists(done)
                     || Files.getLastModifiedTime(done).compareTo(Files.getLastModifiedTime(packaged)) < 0) {
                 String output = hasArchive
-                        ? run(checkout.resolve("bin/prepare-node").toString(), packaged.toString(), folder.toString())
+                        ? run(checkout.resolve(prepare).toString(), packaged.toString(), folder.toString())
                         : unpack(packaged, jar);
                 assertThat(hasArchive ? folder.resolve(module + ".jsa") : jar)
                         .as(output)

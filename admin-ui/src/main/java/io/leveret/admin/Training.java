@@ -1,0 +1,78 @@
+package io.leveret.admin;
+
+import io.leveret.admin.history.History;
+import io.leveret.admin.history.Statistics;
+import io.leveret.admin.history.StatisticsSample.Sample;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Starts an admin, uses it briefly, and stops it. {@code bin/prepare-admin} archives the classes that this loads. It uses a free
+ * port of the loopback address, and neither the database nor the nodes of the real admin.
+ */
+public final class Training {
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final int TIMEOUT_MILLIS = 120_000;
+    private static final List<String> PATHS = List.of(
+            "/actuator/health/readiness",
+            "/",
+            "/login",
+            "/leveret.css",
+            "/api/overview",
+            "/api/index.html",
+            "/api/openapi.json",
+            "/metrics");
+
+    private Training() {}
+
+    /** @param arguments an empty folder, which the caller deletes */
+    public static void main(String[] arguments) throws IOException {
+        int port = freePort();
+        try (ConfigurableApplicationContext admin = SpringApplication.run(
+                AdminApplication.class,
+                "--server.address=" + LOOPBACK,
+                "--server.port=" + port,
+                // The admin stands in for its node. Its answers are wrong, but they load the whole client.
+                "--leveret.nodes=" + LOOPBACK + ":" + port,
+                "--leveret.secret=training",
+                "--leveret.secret-file=",
+                "--spring.datasource.url=jdbc:h2:file:"
+                        + Path.of(arguments[0], "history").toAbsolutePath())) {
+            for (String path : PATHS) {
+                get(URI.create("http://" + LOOPBACK + ":" + port + path));
+            }
+            admin.getBean(History.class).newest(1);
+            Statistics statistics = admin.getBean(Statistics.class);
+            statistics.keep(new Sample(Instant.EPOCH, 0, 0, 0, 0, 0));
+            statistics.over(Duration.ofDays(1));
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static void get(URI address) throws IOException {
+        HttpURLConnection request = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
+        request.setReadTimeout(TIMEOUT_MILLIS);
+        boolean isRefused = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
+        try (InputStream body = isRefused ? request.getErrorStream() : request.getInputStream()) {
+            if (body != null) {
+                body.readAllBytes();
+            }
+        }
+    }
+}
