@@ -32,7 +32,8 @@ RUN groupadd --system --gid 999 rabbitmq \
  && echo 'loopback_users.guest = false' >/etc/rabbitmq/conf.d/10-defaults.conf
 COPY --from=build /layers/libraries /
 COPY --from=build /layers/leveret /
-RUN /opt/leveret/bin/prepare-node /opt/leveret && LEVERET_CTL_LIB=/opt/leveret/leveretctl leveretctl --prepare
+RUN /opt/leveret/bin/prepare-admin /opt/leveret & admin=$! \
+ && /opt/leveret/bin/prepare-node /opt/leveret && LEVERET_CTL_LIB=/opt/leveret/leveretctl leveretctl --prepare && wait $admin
 
 ENV LEVERET_CONFIG_DIR=/etc/rabbitmq LEVERET_STATE_DIR=/var/lib/rabbitmq LEVERET_CTL_LIB=/opt/leveret/leveretctl LANG=C.UTF-8
 USER 999:999

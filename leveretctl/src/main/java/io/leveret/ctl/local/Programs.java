@@ -7,8 +7,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
@@ -34,28 +34,57 @@ record Programs(Path home, Path lib) {
     /** @param isInUse whether a process runs, which may still need the copy of an earlier build */
     void install(boolean isInUse, PrintStream out) throws IOException {
         Files.createDirectories(lib);
-        Path copy =
-                Files.copy(packaged("admin-ui"), lib.resolve("admin-ui.jar.new"), StandardCopyOption.REPLACE_EXISTING);
-        Files.move(copy, admin(), StandardCopyOption.ATOMIC_MOVE);
-
-        Path jar = packaged("node-service");
-        Path folder = lib.resolve("node-" + checksum(jar));
-        Path target = lib.relativize(folder).resolve(node().getFileName());
-        if (!Files.isSymbolicLink(node()) || !Files.readSymbolicLink(node()).equals(target)) {
+        // The admin's archive of classes would take longer to write than several of its starts save.
+        Path admin = unpack(
+                "admin-ui",
+                "admin-",
+                (jar, folder) -> List.of(
+                        "java",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djarmode=tools",
+                        "-jar",
+                        jar,
+                        "extract",
+                        "--force",
+                        "--application-filename",
+                        "admin-ui.jar",
+                        "--destination",
+                        folder));
+        Path node = unpack("node-service", "node-", (jar, folder) -> {
             out.println("preparing this build for fast starts, which takes about half a minute …");
-            ProcessBuilder prepare =
-                    new ProcessBuilder(script("prepare-node").toString(), jar.toString(), folder.toString());
-            if (prepare.inheritIO().start().onExit().join().exitValue() != 0) {
-                throw new LocalFailure(jar + " cannot be unpacked into " + folder);
-            }
-            Files.deleteIfExists(node());
-            Files.createSymbolicLink(node(), target);
-        }
+            return List.of(script("prepare-node").toString(), jar, folder);
+        });
         for (Path each : isInUse ? List.<Path>of() : ClusterFolder.entries(lib)) {
-            if (Files.isDirectory(each) && each.getFileName().toString().startsWith("node-") && !each.equals(folder)) {
+            if (each.getFileName().toString().matches("(node|admin)-\\d+")
+                    && !each.equals(node)
+                    && !each.equals(admin)) {
                 ClusterFolder.deleteTree(each);
             }
         }
+    }
+
+    /**
+     * Gives each build a folder, and links the module's jar to it when that is complete.
+     *
+     * @param command from the packaged jar and the folder, the command that fills the folder
+     */
+    private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
+            throws IOException {
+        Path jar = packaged(module);
+        Path folder = lib.resolve(prefix + checksum(jar));
+        Path link = lib.resolve(module + ".jar");
+        Path target = lib.relativize(folder).resolve(link.getFileName());
+        if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
+            Process process = new ProcessBuilder(command.apply(jar.toString(), folder.toString()))
+                    .inheritIO()
+                    .start();
+            if (process.onExit().join().exitValue() != 0) {
+                throw new LocalFailure(jar + " cannot be unpacked into " + folder);
+            }
+            Files.deleteIfExists(link);
+            Files.createSymbolicLink(link, target);
+        }
+        return folder;
     }
 
     private Path packaged(String module) throws IOException {
