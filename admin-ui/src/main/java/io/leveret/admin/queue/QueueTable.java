@@ -74,7 +74,7 @@ final class QueueTable {
     }
 
     private void features(QueueRow row) {
-        cell("Features", "full");
+        cell("Features", "half");
         for (QueueRow.Feature feature : row.features()) {
             html.element("abbr", feature.text(), "class", "tag", "title", feature.title())
                     .text(" ");
