@@ -62,6 +62,11 @@ public final class ResidentBodies {
         this.isUnread = isUnread;
     }
 
+    /** Whether it holds more than the least share. */
+    public boolean isLarge() {
+        return live.residentBytes() > LAZY_BYTES_MAX;
+    }
+
     private long bytesMax() {
         long allowed = budget.queueBytesMax();
         return isLazy ? Math.min(allowed, LAZY_BYTES_MAX) : allowed;

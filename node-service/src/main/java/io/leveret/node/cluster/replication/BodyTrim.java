@@ -42,6 +42,11 @@ final class BodyTrim {
         }
     }
 
+    /** Whether the share of this replica may shrink when other queues grow. */
+    boolean isLarge() {
+        return bodies.isLarge();
+    }
+
     void close() {
         bodies.close();
     }

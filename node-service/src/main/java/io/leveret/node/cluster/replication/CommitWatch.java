@@ -8,6 +8,7 @@ final class CommitWatch {
     private MessageId committed = MessageId.ZERO;
     private long committedAtNanos;
     private long idleAtNanos;
+    private boolean wasWaiting;
 
     CommitWatch(long nowNanos) {
         committedAtNanos = nowNanos;
@@ -20,9 +21,11 @@ final class CommitWatch {
             committed = committedNow;
             committedAtNanos = nowNanos;
         }
-        if (!isWaiting) {
+        // An idle leader looks rarely, so the time before this look does not count.
+        if (!isWaiting || !wasWaiting) {
             idleAtNanos = nowNanos;
         }
+        wasWaiting = isWaiting;
     }
 
     Duration sinceCommit(long nowNanos) {

@@ -248,6 +248,11 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         watchCommits(nowNanos);
     }
 
+    /** Whether no time-out runs. */
+    boolean isIdle() {
+        return core.isIdle() && !plannedMove().isUnderWay();
+    }
+
     private void watchCommits(long nowNanos) {
         commits.look(nowNanos, core.committed(), core.state().tailEvents() > 0);
     }

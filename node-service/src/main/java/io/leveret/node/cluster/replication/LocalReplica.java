@@ -40,12 +40,14 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     /** After a fault the state is another one. A thread that still sees the former parts finds the same name. */
     private ReplicaParts parts;
 
+    private final WaitingHellos hellos = new WaitingHellos();
     private BodyTrim bodies;
     private QueuePolicy policy;
     private @Nullable Leadership leadership;
     private @Nullable Mirroring mirroring;
     private long lastHello;
     private boolean isClosed;
+    private boolean isResting;
     private volatile boolean isLeading;
     private volatile boolean isPlaced;
 
@@ -168,7 +170,15 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         } else if (leadership == null) {
             follow(next);
         }
+        passHellos();
         parts.batchEnd().plan();
+    }
+
+    private void passHellos() {
+        ReplicaSet placement = parts.peers().latest();
+        if (placement != null) {
+            hellos.passTo(leadership == null ? null : leadership.core(), placement);
+        }
     }
 
     private void lead(ReplicaSet next) {
@@ -181,9 +191,6 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         isLeading = true;
         started.start();
         started.pause(parts.context().isPaused());
-        if (former != null) {
-            former.passEarlyHellos(started.core());
-        }
     }
 
     private void stopLeading(Leadership ended) {
@@ -301,7 +308,10 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         if (!useLink(link, node)) {
             return;
         }
-        if (leadership != null && message instanceof ReplicaMessage.ToLeader toLeader) {
+        if (message instanceof ReplicaMessage.Hello hello) {
+            hellos.put(node, hello);
+            passHellos();
+        } else if (leadership != null && message instanceof ReplicaMessage.ToLeader toLeader) {
             leadership.core().received(node, toLeader);
         } else if (mirroring != null) {
             mirroring.received(node, message);
@@ -332,6 +342,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     private void lost(int node) {
+        hellos.forget(node);
         if (leadership != null) {
             leadership.disconnected(node);
         }
@@ -351,6 +362,18 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     // ---- batches, disk and time
 
     private void endOfBatch() {
+        wake();
+        advance();
+    }
+
+    private void wake() {
+        if (isResting && !isClosed) {
+            isResting = false;
+            loop.wake(this);
+        }
+    }
+
+    private void advance() {
         if (isClosed || outage.isReadingBack()) {
             return;
         }
@@ -378,8 +401,19 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     @Override
-    public void tick(long nowNanos) {
+    public boolean tick(long nowNanos) {
         parts.executor().call(() -> ticked(nowNanos));
+        isResting = isIdle();
+        return !isResting;
+    }
+
+    private boolean isIdle() {
+        if (outage.isUnderWay() || bodies.isLarge()) {
+            return false;
+        }
+        return leadership != null
+                ? leadership.isIdle()
+                : mirroring != null && mirroring.core().isStreaming();
     }
 
     private void ticked(long nowNanos) {
@@ -395,10 +429,10 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             }
         } else if (leadership != null) {
             leadership.tick(nowNanos);
-            parts.batchEnd().plan();
+            advance();
         } else if (mirroring != null) {
             mirroring.tick();
-            parts.batchEnd().plan();
+            advance();
         }
     }
 
@@ -446,6 +480,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             stopMirroring(mirroring);
         }
         outage.begin(why);
+        wake();
         if (leading != null) {
             parts.executor().call(outOfService() == null ? leading::end : leading::endWithoutSuccessor);
         }

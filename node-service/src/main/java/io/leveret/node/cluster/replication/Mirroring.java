@@ -4,16 +4,13 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.cluster.peer.PeerLink;
-import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A local replica while it is a mirror: a {@link MirrorCore} with its journal and its links. {@link Leadership} is the
@@ -25,8 +22,6 @@ final class Mirroring implements ReplicaOutput {
 
     private final ReplicaParts replica;
     private final MirrorCore core;
-    /** By node: the Hello of a mirror that knows sooner than this replica that it leads next. */
-    private final Map<Integer, ReplicaMessage.Hello> early = new HashMap<>();
 
     private boolean isEnded;
 
@@ -68,20 +63,13 @@ final class Mirroring implements ReplicaOutput {
     void received(int node, ReplicaMessage message) {
         if (message instanceof ReplicaMessage.ToMirror toMirror) {
             fromLeader(node, toMirror);
-        } else if (message instanceof ReplicaMessage.Hello hello && hello.epoch() > core.epoch()) {
-            early.put(node, hello);
         }
     }
 
     /** The link to a node has ended. */
     void disconnected(int node) {
-        early.remove(node);
-        core.disconnected(node);
-    }
 
-    /** This replica leads now. Without the early Hellos, confirms would wait until the mirrors repeat them. */
-    void passEarlyHellos(LeaderCore leader) {
-        early.forEach(leader::received);
+        core.disconnected(node);
     }
 
     private void fromLeader(int node, ReplicaMessage.ToMirror message) {

@@ -23,11 +23,15 @@ final class ReplicaLoop {
          */
         boolean durable(long position);
 
-        void tick(long nowNanos);
+        /** @return false if it needs no further tick soon, unless it calls {@link #wake} */
+        boolean tick(long nowNanos);
     }
 
     /** See {@link #soon}. */
     private static final Duration SOON = Duration.ofMillis(5);
+
+    /** Idle replicas get only one of so many ticks, for housekeeping. Ten thousand would otherwise take a tenth of a core. */
+    static final int TICKS_PER_IDLE_TICK = 60;
 
     private final SerialExecutor executor;
     private final SharedDelay soon;
@@ -37,8 +41,10 @@ final class ReplicaLoop {
     private final Runnable hop = this::hop;
     private final Runnable commit = this::commit;
     private final Set<Listener> listeners = new LinkedHashSet<>();
+    private final Set<Listener> awake = new LinkedHashSet<>();
     private List<Listener> waiting = new ArrayList<>();
     private List<Listener> stillWaiting = new ArrayList<>();
+    private long ticks;
     private boolean isCommitDue;
     private boolean isCommitOwed;
     /** The durable position of which the replicas were told last. */
@@ -126,16 +132,26 @@ final class ReplicaLoop {
 
     void add(Listener listener) {
         listeners.add(listener);
+        awake.add(listener);
+    }
+
+    void wake(Listener listener) {
+        awake.add(listener);
     }
 
     void remove(Listener listener) {
         listeners.remove(listener);
+        awake.remove(listener);
         waiting.remove(listener);
     }
 
     void tick(long nowNanos) {
-        for (Listener each : List.copyOf(listeners)) {
-            each.tick(nowNanos);
+        for (Listener each : List.copyOf(++ticks % TICKS_PER_IDLE_TICK == 0 ? listeners : awake)) {
+            if (!each.tick(nowNanos)) {
+                awake.remove(each);
+            } else if (listeners.contains(each)) {
+                awake.add(each);
+            }
         }
     }
 }

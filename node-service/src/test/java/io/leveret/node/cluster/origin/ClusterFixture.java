@@ -64,16 +64,27 @@ final class ClusterFixture implements AutoCloseable {
     private final Path folder;
     private final JournalSettings journalSettings;
     private final long bodyBytesMax;
-    long tickMillis = 20;
+    long tickMillis;
     long publishDeadlineMillis = 20_000;
     long mirrorDeadlineMillis = 30_000;
 
     ClusterFixture(Path folder, String... names) throws IOException {
-        this(folder, JournalSettings.standard(), 256 << 20, names);
+        this(folder, 20, names);
+    }
+
+    ClusterFixture(Path folder, long tickMillis, String... names) throws IOException {
+        this(folder, JournalSettings.standard(), 256 << 20, tickMillis, names);
     }
 
     ClusterFixture(Path folder, JournalSettings journalSettings, long bodyBytesMax, String... names)
             throws IOException {
+        this(folder, journalSettings, bodyBytesMax, 20, names);
+    }
+
+    private ClusterFixture(
+            Path folder, JournalSettings journalSettings, long bodyBytesMax, long tickMillis, String... names)
+            throws IOException {
+        this.tickMillis = tickMillis;
         this.folder = folder;
         this.bodyBytesMax = bodyBytesMax;
         this.journalSettings = journalSettings;

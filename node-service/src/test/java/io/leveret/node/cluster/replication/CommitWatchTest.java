@@ -14,8 +14,9 @@ class CommitWatchTest {
         assertThat(watch.sinceCommit(100)).hasNanos(90);
         assertThat(watch.stall(100)).isZero();
 
+        watch.look(110, new MessageId(1, 1), true);
         watch.look(130, new MessageId(1, 1), true);
-        assertThat(watch.stall(130)).hasNanos(30);
+        assertThat(watch.stall(130)).hasNanos(20);
 
         watch.look(140, new MessageId(1, 2), true);
         assertThat(watch.stall(140)).isZero();

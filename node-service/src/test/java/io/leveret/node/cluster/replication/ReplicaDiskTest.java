@@ -39,7 +39,9 @@ class ReplicaDiskTest {
         }
 
         @Override
-        public void tick(long nowNanos) {}
+        public boolean tick(long nowNanos) {
+            return false;
+        }
     };
 
     @TempDir

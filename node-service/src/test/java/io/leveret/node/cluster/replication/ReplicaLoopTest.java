@@ -38,7 +38,9 @@ class ReplicaLoopTest {
                 }
 
                 @Override
-                public void tick(long nowNanos) {}
+                public boolean tick(long nowNanos) {
+                    return false;
+                }
             };
             long[] appended = new long[1];
             executor.inside(() -> {
@@ -53,5 +55,33 @@ class ReplicaLoopTest {
                     .satisfies(position -> assertThat(position).isGreaterThan(appended[0]));
         }
         faults.assertNone();
+    }
+
+    @Test
+    void anIdleReplicaGetsFewTicksUntilItWakes() throws Exception {
+        try (FileJournal journal = FileJournal.open(folder, JournalSettings.small(), new SystemClock(), faults)) {
+            ReplicaLoop loop = new ReplicaLoop(executor, journal);
+            List<Long> ticks = new ArrayList<>();
+            ReplicaLoop.Listener listener = new ReplicaLoop.Listener() {
+                @Override
+                public boolean durable(long position) {
+                    return false;
+                }
+
+                @Override
+                public boolean tick(long nowNanos) {
+                    ticks.add(nowNanos);
+                    return nowNanos == 70;
+                }
+            };
+            loop.add(listener);
+            for (long now = 1; now <= 2 * ReplicaLoop.TICKS_PER_IDLE_TICK; now++) {
+                if (now == 70) {
+                    loop.wake(listener);
+                }
+                loop.tick(now);
+            }
+            assertThat(ticks).containsExactly(1L, 60L, 70L, 71L, 120L);
+        }
     }
 }

@@ -124,8 +124,8 @@ public final class SharedJournal implements ReleaseOwner {
         }
 
         @Override
-        public void tick(long nowNanos) {
-            // The simulation has its own clock.
+        public boolean tick(long nowNanos) {
+            return false; // the simulation has its own clock
         }
 
         public void append(ReplicaRecord record) {

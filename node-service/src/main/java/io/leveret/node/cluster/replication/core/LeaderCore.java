@@ -370,7 +370,7 @@ public final class LeaderCore implements QueueLog {
             metadata.proposeOpen(epoch);
         }
         inSync.sample(nowNanos, state.end(), settings.mirrorDeadlineNanos());
-        boolean isWaiting = state.tailEvents() > 0 || !byDurable.isEmpty() || !byReceived.isEmpty();
+        boolean isWaiting = isWaiting();
         for (ReplicaSet.Replica each : placement.replicas()) {
             if (each.node() != self
                     && each.isInSync()
@@ -383,6 +383,19 @@ public final class LeaderCore implements QueueLog {
         mirrors.thaw();
         sources.forgetDeleted();
         advance();
+    }
+
+    private boolean isWaiting() {
+        return state.tailEvents() > 0 || !byDurable.isEmpty() || !byReceived.isEmpty();
+    }
+
+    /** Whether nothing waits for a commit, a mirror or the metadata, so that a tick has nothing urgent to do. */
+    public boolean isIdle() {
+        ReplicaSet placement = inSync.placement();
+        return placement.isOpened()
+                && !isWaiting()
+                && inSync.sessions().stream()
+                        .allMatch(each -> placement.isInSync(each.node()) && each.durable.equals(state.end()));
     }
 
     /**
