@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.differential.Session.Broker;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,10 @@ final class Comparison {
                         .isEqualTo(201);
             }
             for (Step step : sequence(seed)) {
+                if (!isAnswered(step, theirs)) {
+                    System.out.println("seed " + seed + " ends, because RabbitMQ does not answer: " + step.text());
+                    break;
+                }
                 if (!agree(step, theirs, ours, pace, result) && !step.isIsolated()) {
                     break;
                 }
@@ -92,12 +97,21 @@ final class Comparison {
         return result;
     }
 
+    /** RabbitMQ hangs at some declarations of quorum queues. Silence of Leveret fails the test. */
+    private static boolean isAnswered(Step step, Session theirs) throws IOException, InterruptedException {
+        theirs.forget();
+        try {
+            step.action().run(theirs);
+            return true;
+        } catch (SocketTimeoutException silent) {
+            return false;
+        }
+    }
+
     private static boolean agree(Step step, Session theirs, Session ours, Pace pace, Result result)
             throws IOException, InterruptedException {
-        for (Session each : List.of(theirs, ours)) {
-            each.forget();
-            step.action().run(each);
-        }
+        ours.forget();
+        step.action().run(ours);
         List<String> queues = step.isIsolated() ? List.of() : Values.QUEUES;
         long end = System.nanoTime() + pace.lag().toNanos();
         Map<String, List<String>> expected;
