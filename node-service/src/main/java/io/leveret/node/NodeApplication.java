@@ -8,6 +8,8 @@ import io.leveret.node.config.NodeConfig;
 import io.leveret.node.lifecycle.AdminPort;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.FatalFaultHandler;
+import io.leveret.node.runtime.HeapShrink;
 import io.leveret.node.runtime.NamedThreads;
 import java.io.File;
 import java.io.IOException;
@@ -62,6 +64,7 @@ public final class NodeApplication {
             if (config.limits().warmUpMessages() > 0) {
                 Training.warmUp(config.limits().warmUpMessages());
             }
+            HeapShrink.start(new FatalFaultHandler());
             ServedNode node = new ServedNode(config);
             NamedThreads.atExit("stop", node::close);
             node.boot();

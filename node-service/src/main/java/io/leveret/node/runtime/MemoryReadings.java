@@ -14,7 +14,7 @@ interface MemoryReadings {
     /** The part of the used memory that holds old objects. A collection frees at most this much. */
     long oldBytes();
 
-    /** Whether the last collection of old objects left the heap nearly full. Garbage made since then does not count. */
+    /** Whether old objects nearly fill the heap. Only {@link #collect} shows how many of them are garbage. */
     boolean isHeapFull();
 
     /** Runs the garbage collector. */

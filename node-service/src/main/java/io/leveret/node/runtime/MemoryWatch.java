@@ -12,8 +12,7 @@ import org.slf4j.LoggerFactory;
  * publishers, so that consumers have memory to settle messages.
  *
  * <p>States: well, high. The state is high when the process uses more than the limit, or when a collection leaves less
- * than a tenth of the heap free. Unused parts of the heap do not count. The virtual machine does not return them to the
- * system, so they would keep the alarm on for ever.
+ * than a fifth of the heap free. Unused parts of the heap do not count, because they are returned only in quiet times.
  *
  * <p>The default limit is two fifths of the machine's memory, as in RabbitMQ, or more if the maximum heap is larger. An
  * explicit limit is used as it is.
@@ -131,7 +130,9 @@ public final class MemoryWatch implements AutoCloseable {
             return false;
         }
         highLooks++;
-        if (highLooks < LOOKS_PER_COLLECTION) {
+
+        boolean isUnproven = !isHigh && readings.isHeapFull();
+        if (highLooks < LOOKS_PER_COLLECTION && !isUnproven) {
             return true;
         }
         highLooks = 0;

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The memory of this process, according to Linux and the virtual machine. */
 final class ProcessMemory implements MemoryReadings {
-    private static final double HEAP_FULL = 0.9;
+    /** bin/run-node has G1 collect old objects well before this. */
+    private static final double HEAP_FULL = 0.8;
+
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final String RESIDENT = "VmRSS:";
 
@@ -76,10 +78,8 @@ final class ProcessMemory implements MemoryReadings {
 
     @Override
     public boolean isHeapFull() {
-        MemoryUsage afterCollection = old == null ? null : old.getCollectionUsage();
-        return afterCollection != null
-                && afterCollection.getMax() > 0
-                && afterCollection.getUsed() > HEAP_FULL * afterCollection.getMax();
+        MemoryUsage usage = old == null ? null : old.getUsage();
+        return usage != null && usage.getMax() > 0 && usage.getUsed() > HEAP_FULL * usage.getMax();
     }
 
     @Override

@@ -101,6 +101,8 @@ class MemoryWatchTest {
         ToldMemory memory = new ToldMemory();
         try (MemoryWatch watch = watch(memory)) {
             memory.isFull = true;
+            watch.check();
+            memory.collections = 0;
             memory.isFullOfGarbage = true;
             int looks = 0;
             do {
@@ -112,6 +114,17 @@ class MemoryWatchTest {
                     .as("the watch started one garbage collection")
                     .isEqualTo(1);
             assertThat(looks).isBetween(2, 20);
+        }
+    }
+
+    @Test
+    void aHeapThatIsFullOfGarbageRaisesNoAlarm() {
+        ToldMemory memory = new ToldMemory();
+        try (MemoryWatch watch = watch(memory)) {
+            memory.isFull = true;
+            memory.isFullOfGarbage = true;
+            watch.check();
+            assertThat(heard).isEmpty();
         }
     }
 

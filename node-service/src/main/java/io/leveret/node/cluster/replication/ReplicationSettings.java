@@ -13,12 +13,14 @@ import java.util.concurrent.TimeUnit;
 public record ReplicationSettings(long mirrorDeadlineNanos, long bodyBytesMax, long tickNanos, long faultPauseNanos) {
     /** The rest of the heap is for the index of long queues, for messages under way, and for the garbage collector. */
     private static final double HEAP_SHARE = 0.2;
+    /** A larger backlog is read back from the journal. In the heap it would lengthen pauses, and stay resident. */
+    private static final long BODY_BYTES_MAX = 64 << 20;
 
     /** The defaults, for the heap of this process. */
     public static ReplicationSettings standard() {
         return new ReplicationSettings(
                 TimeUnit.SECONDS.toNanos(5),
-                (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE),
+                Math.min(BODY_BYTES_MAX, (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE)),
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1));
     }

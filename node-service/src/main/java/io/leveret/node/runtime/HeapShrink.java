@@ -1,0 +1,70 @@
+package io.leveret.node.runtime;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.VMOption;
+import java.lang.management.ManagementFactory;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns free heap to the operating system when the process is quiet. G1 does that in its periodic collections, which are
+ * concurrent, unlike {@code System.gc()}. Left on, they would cost an idle node with many queues too much CPU.
+ */
+public final class HeapShrink {
+    private static final Logger LOG = LoggerFactory.getLogger(HeapShrink.class);
+    private static final String FREE_MAX = "MaxHeapFreeRatio";
+    private static final String INTERVAL = "G1PeriodicGCInterval";
+    /** Two collections fit into a period. The second finds the regions that the first has emptied. */
+    private static final String MILLIS = "1500";
+
+    private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
+    private final QuietTimes times = new QuietTimes();
+    private final String usualFreeMax = options.getVMOption(FREE_MAX).getValue();
+    private boolean isShrinking;
+
+    private HeapShrink() {}
+
+    /** Once per process. It has no effect with another collector, and leaves an interval of the operator alone. */
+    public static void start(FaultHandler faults) {
+        HeapShrink shrink = new HeapShrink();
+        if (Boolean.parseBoolean(shrink.options.getVMOption("UseG1GC").getValue())
+                && shrink.options.getVMOption(INTERVAL).getOrigin() == VMOption.Origin.DEFAULT) {
+            Worker.start("heap", shrink::step, faults);
+        }
+    }
+
+    private long step() {
+        if (isShrinking) {
+
+            options.setVMOption(INTERVAL, "0");
+            options.setVMOption(FREE_MAX, usualFreeMax);
+            trimNativeHeap();
+        }
+        isShrinking = times.isTimeToShrink(system.getProcessCpuTime());
+        if (isShrinking) {
+            options.setVMOption(
+                    FREE_MAX, options.getVMOption("MinHeapFreeRatio").getValue());
+            options.setVMOption(INTERVAL, MILLIS);
+        }
+        return QuietTimes.PERIOD.toNanos();
+    }
+
+    /** glibc keeps much of what the JIT compilers and large socket buffers have freed. */
+    private static void trimNativeHeap() {
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "systemTrimNativeHeap",
+                            new Object[0],
+                            new String[0]);
+        } catch (JMException e) {
+            LOG.debug("this Java cannot trim its native heap", e);
+        }
+    }
+}

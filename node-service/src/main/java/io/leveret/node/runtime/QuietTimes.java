@@ -1,0 +1,33 @@
+package io.leveret.node.runtime;
+
+import java.time.Duration;
+
+/**
+ * Decides when a process shrinks its heap: soon after a load has ended, and now and then while it stays quiet, because a purge
+ * frees much and costs little. Pure; {@link #isTimeToShrink} is called once per period.
+ */
+final class QuietTimes {
+    static final Duration PERIOD = Duration.ofSeconds(5);
+    static final int FIRST_PERIOD = 6;
+    static final int PERIODS_BETWEEN = 120;
+
+    /** A fifth of a core. */
+    private static final long QUIET_CPU_NANOS = PERIOD.toNanos() / 5;
+    /** The collector needs CPU itself, which is no load. */
+    private static final int COLLECTING_PERIODS = 3;
+
+    private long lastCpuNanos;
+    private long quietPeriods;
+
+    /** @param cpuNanos the CPU time of the process since its start */
+    boolean isTimeToShrink(long cpuNanos) {
+        boolean isCollecting = quietPeriods >= FIRST_PERIOD && sinceShrink() < COLLECTING_PERIODS;
+        quietPeriods = isCollecting || cpuNanos - lastCpuNanos < QUIET_CPU_NANOS ? quietPeriods + 1 : 0;
+        lastCpuNanos = cpuNanos;
+        return quietPeriods >= FIRST_PERIOD && sinceShrink() == 0;
+    }
+
+    private long sinceShrink() {
+        return (quietPeriods - FIRST_PERIOD) % PERIODS_BETWEEN;
+    }
+}
