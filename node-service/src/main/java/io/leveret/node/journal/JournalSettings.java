@@ -30,6 +30,8 @@ public record JournalSettings(
     /** The log may take an eighth of the disk. */
     private static final int DISK_PART = 8;
 
+    private static final int HEAP_PART = 32;
+
     public JournalSettings {
         if (logFileBytes < 4096 || logFileBytes > Positions.OFFSET_MAX / 2 || segmentBytes > Positions.OFFSET_MAX / 2) {
             throw new IllegalArgumentException("file sizes are 4 KiB to 512 MiB");
@@ -77,17 +79,18 @@ public record JournalSettings(
      * must not fill the disk.
      *
      * @param diskBytes the size of the disk
-     */
-    public static JournalSettings standard(long diskBytes) {
+     * @param heapBytes the size of the heap, where large records wait to be written */
+    public static JournalSettings standard(long diskBytes, long heapBytes) {
+        int buffer = (int) Math.min(32 * MIB, heapBytes / HEAP_PART);
         int logFile = 64 * MIB;
         long files = Math.max(1, Math.min(LOG_FILES_MAX, diskBytes / DISK_PART / logFile));
         return new JournalSettings(
-                logFile, (int) files, 64 * MIB, 32 * MIB, 4 * MIB, 64L * MIB, TimeUnit.MILLISECONDS.toNanos(100));
+                logFile, (int) files, 64 * MIB, buffer, 4 * MIB, 64L * MIB, TimeUnit.MILLISECONDS.toNanos(100));
     }
 
-    /** The defaults on a large disk. */
+    /** The defaults with a large disk and heap. */
     public static JournalSettings standard() {
-        return standard(Long.MAX_VALUE);
+        return standard(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /** Small files, for tests. */

@@ -119,8 +119,8 @@ public record DataFolder(Path path, @Nullable Lease lease) {
 
     public FileJournal openJournal(NodeClock clock, FaultHandler faults, DiskDeadline deadline) throws IOException {
         Path folder = path.resolve(JOURNAL);
-        JournalSettings settings =
-                JournalSettings.standard(Files.getFileStore(path).getTotalSpace());
+        JournalSettings settings = JournalSettings.standard(
+                Files.getFileStore(path).getTotalSpace(), Runtime.getRuntime().maxMemory());
         return lease == null
                 ? FileJournal.open(folder, settings, clock, faults, deadline)
                 : FileJournal.openLeased(folder, settings, clock, faults, deadline, lease);

@@ -14,7 +14,7 @@ import java.util.function.LongPredicate;
 public final class ResidentBodies {
     /** The most messages that one call looks at, which takes some tens of microseconds. */
     private static final int LOOKED_AT_MAX = 4096;
-    /** The number of calls to skip after a sweep that reached the end of the queue. */
+    /** The number of calls to skip after a sweep that reached the end of the queue, unless much is added meanwhile. */
     private static final int CALLS_BETWEEN_SWEEPS = 64;
     /** A lazy queue keeps a few batches in memory, so that a fast consumer needs no disk. */
     private static final long LAZY_BYTES_MAX = 128 * 1024;
@@ -30,6 +30,7 @@ public final class ResidentBodies {
     private long kept;
     private boolean isKeeping = true;
     private int callsToWait;
+    private long sweptBytes;
     private boolean isLazy;
     private boolean isUnread;
     private long reported;
@@ -82,10 +83,12 @@ public final class ResidentBodies {
         long bytesMax = Math.min(bytesMax(), isAllJournalled ? UNREAD_BYTES_MAX : Long.MAX_VALUE);
         int looks = LOOKED_AT_MAX;
         while (live.residentBytes() > bytesMax && looks-- > 0) {
-            if (callsToWait > 0) {
+            if (callsToWait > 0
+                    && live.residentBytes() - sweptBytes < Math.max(MemoryBudget.QUEUE_BYTES_MIN, bytesMax / 2)) {
                 callsToWait--;
                 break;
             }
+            callsToWait = 0;
             if (!live.find(sweep)) {
                 startAgain();
                 break;
@@ -137,6 +140,7 @@ public final class ResidentBodies {
         kept = 0;
         isKeeping = true;
         callsToWait = CALLS_BETWEEN_SWEEPS;
+        sweptBytes = live.residentBytes();
     }
 
     /**

@@ -385,6 +385,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         } else if (mirroring != null) {
             mirroring.endOfBatch();
         }
+        disk().endOfBatch();
         bodies.trim(mirroring != null);
     }
 

@@ -112,6 +112,11 @@ final class ReplicaDisk implements BodyReader {
         return writer.view();
     }
 
+    /** Otherwise each idle queue would keep the body of its last message in memory. */
+    void endOfBatch() {
+        written = null;
+    }
+
     private int write(ReplicaRecord record) {
         writer.reset();
         written = record;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * @param faultPauseNanos how long a replica stays out of service after a fault; each further fault doubles it
  */
 public record ReplicationSettings(long mirrorDeadlineNanos, long bodyBytesMax, long tickNanos, long faultPauseNanos) {
-    /** The rest of the heap is for the index of long queues, for messages under way, and for the garbage collector. */
-    private static final double HEAP_SHARE = 0.2;
+    /** In the regions of G1 a large body takes up to twice its size. */
+    private static final double HEAP_SHARE = 0.1;
     /** A larger backlog is read back from the journal. In the heap it would lengthen pauses, and stay resident. */
     private static final long BODY_BYTES_MAX = 64 << 20;
 

@@ -152,6 +152,22 @@ class PagingTest {
     }
 
     @Test
+    void largeBodiesDoNotPileUpBetweenSweeps() {
+        LiveMessages live = new LiveMessages();
+        ResidentBodies bodies = new ResidentBodies(live, new MemoryBudget(0), position -> true);
+        Message large = LeaderFixture.message("x".repeat(1 << 20));
+        for (int i = 1; i <= 50; i++) {
+            MessageId id = new MessageId(1, i);
+            live.add(LiveMessage.of(id, new QueueEvent.Published(large, null, 0, false)));
+            bodies.trim();
+            // It is paged late, so the sweep has passed it.
+            live.setPosition(id, i);
+            bodies.trim();
+            assertThat(live.residentCount()).isLessThanOrEqualTo(1);
+        }
+    }
+
+    @Test
     void bodiesThatAreNotOnDiskStayInMemoryUntilTheJournalHasThem() {
         LiveMessages live = new LiveMessages();
         MemoryBudget budget = new MemoryBudget(0);

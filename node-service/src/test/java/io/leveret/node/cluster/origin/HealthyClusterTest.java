@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterCommand.AddReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +67,26 @@ class HealthyClusterTest {
                 confirmOne(cluster, shuffled.get(2), queue);
             }
         }
+    }
+
+    @Test
+    void anIdleLazyQueueLetsGoOfItsLastBody() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(folder, "a")) {
+            cluster.policy("", Map.of("queue-mode", "lazy"));
+            cluster.declare("q", "a");
+            WeakReference<byte[]> body = publishLarge(cluster.node("a").publisher("q", 0));
+            cluster.awaitHeld(1, "q", "a");
+            await().until(() -> {
+                System.gc();
+                return body.get() == null;
+            });
+        }
+    }
+
+    private static WeakReference<byte[]> publishLarge(TestPublisher publisher) {
+        Message message = ClusterFixture.message("x".repeat(1 << 20), true);
+        publisher.executor().execute(() -> publisher.publishOne(message));
+        return new WeakReference<>(message.body());
     }
 
     private static ClusterCommand change(QueuePlacement now, List<String> shuffled, boolean isMove) {

@@ -1,0 +1,191 @@
+#!/usr/bin/python3
+"""Compares three-node clusters on this machine, which take turns in each scenario. Prints one line per measurement.
+
+usage: benchmarks/compare.py PERFTEST_CLASS_PATH NAME=PORT[:quorum] ... > RESULTS.tsv
+
+A cluster has AMQP on PORT to PORT+2 of the loopback address, the HTTP API on PORT+10000, and the user guest. Its queues are
+mirrored on all nodes, or are quorum queues. Start the clusters afresh, because the first scenario measures cold nodes.
+Needs Linux, ss, pika and PerfTest.
+"""
+import csv
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.request
+from base64 import b64encode
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from statistics import median
+from uuid import uuid4
+
+import pika
+from pika.adapters.blocking_connection import BlockingChannel
+
+QUEUE = "ha.compare"
+ROUNDS = 3
+STEP_SECONDS = 2
+REST_SECONDS = 120
+
+
+class Cluster:
+    def __init__(self, text: str) -> None:
+        self.name, address = text.split("=")
+        port, _, kind = address.partition(":")
+        self.port = int(port)
+        self.arguments = {"x-queue-type": kind} if kind else {}
+        ports = f"sport >= :{self.port} and sport <= :{self.port + 2}"
+        self.pids = set(re.findall(r"pid=(\d+)", subprocess.check_output(["ss", "-Hltnp", ports], text=True)))
+        if len(self.pids) != 3:
+            sys.exit(f"{self.name}: expected three nodes from port {port}, found {len(self.pids)}")
+        if not kind:
+            policy = {"pattern": r"^ha\.", "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}
+            headers = {"Content-Type": "application/json", "Authorization": "Basic " + b64encode(b"guest:guest").decode()}
+            url = f"http://127.0.0.1:{self.port + 10000}/api/policies/%2f/compare"
+            urllib.request.urlopen(urllib.request.Request(url, json.dumps(policy).encode(), headers, method="PUT"))
+
+    @contextmanager
+    def channel(self, node: int = 0) -> Iterator[BlockingChannel]:
+        with pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.port + node, heartbeat=0)) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            yield channel
+
+    def declare(self, channel: BlockingChannel, queue: str = QUEUE) -> None:
+        channel.queue_declare(queue, durable=True, arguments=self.arguments)
+
+    @contextmanager
+    def queue(self) -> Iterator[BlockingChannel]:
+        with self.channel() as channel:
+            self.declare(channel)
+            yield channel
+            channel.queue_delete(QUEUE)
+
+    def cpu_seconds(self) -> float:
+        stats = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in self.pids]
+        return sum(int(each[11]) + int(each[12]) for each in stats) / os.sysconf("SC_CLK_TCK")
+
+    def resident_mib(self) -> float:
+        """Of the largest node."""
+        pages = max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
+        return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
+
+
+def publish(channel: BlockingChannel, size: int = 1000) -> None:
+    channel.basic_publish("", QUEUE, bytes(size), pika.BasicProperties(delivery_mode=2))
+
+
+def median_millis(step: Callable[[], object]) -> float:
+    marks = [time.perf_counter()]
+    while marks[-1] - marks[0] < STEP_SECONDS:
+        step()
+        marks.append(time.perf_counter())
+    return 1000 * median(later - earlier for earlier, later in zip(marks, marks[1:]))
+
+
+def confirm(cluster: Cluster, size: int) -> float:
+    with cluster.queue() as channel:
+        return median_millis(lambda: publish(channel, size))
+
+
+def short_connection(cluster: Cluster) -> float:
+    def step() -> None:
+        with cluster.channel(1) as channel:
+            cluster.declare(channel)
+            publish(channel)
+
+    with cluster.queue():
+        return median_millis(step)
+
+
+def exclusive_queue(cluster: Cluster) -> float:
+    def step() -> None:
+        name = channel.queue_declare("", exclusive=True).method.queue
+        channel.queue_bind(name, "amq.topic", name)
+        channel.queue_delete(name)
+
+    with cluster.channel() as channel:
+        return median_millis(step)
+
+
+def new_queue(cluster: Cluster) -> float:
+    def step() -> None:
+        cluster.declare(channel)
+        publish(channel)
+        channel.queue_delete(QUEUE)
+
+    with cluster.channel() as channel:
+        return median_millis(step)
+
+
+def declaration(cluster: Cluster) -> float:
+    names = []
+
+    def step() -> None:
+        names.append(str(uuid4()))
+        channel.queue_declare(names[-1], durable=True)
+
+    with cluster.channel() as channel:
+        millis = median_millis(step)
+        for each in names:
+            channel.queue_delete(each)
+    return millis
+
+
+def stream(cluster: Cluster, seconds: int, *publishing: str) -> list[dict[str, str]]:
+    """Runs a publisher at the leader and a consumer on another node. Returns the consumer's figures for each second."""
+    def start(node: int, *options: str) -> subprocess.Popen[bytes]:
+        return subprocess.Popen(
+            ["java", "-Xmx768m", "-XX:+UseParallelGC", "-Dfile.encoding=UTF-8", "-cp", sys.argv[1], "com.rabbitmq.perf.PerfTest",
+             "--uri", f"amqp://127.0.0.1:{cluster.port + node}", "--predeclared", "--queue", QUEUE, "--routing-key", QUEUE,
+             "--time", str(seconds), "--size", "1000", "--flag", "persistent", *options],
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    with cluster.queue(), tempfile.TemporaryDirectory() as folder:
+        figures = Path(folder, "figures.csv")
+        for each in [start(1, "-x", "0", "-y", "1", "-q", "200", "-A", "50", "-o", str(figures)),
+                     start(0, "-x", "1", "-y", "0", "-c", "1000", *publishing)]:
+            if each.wait():
+                sys.exit(f"{cluster.name}: PerfTest failed: {each.args!r}")
+        return list(csv.DictReader(figures.read_text().splitlines()))
+
+
+def cpu_micros(cluster: Cluster) -> float:
+    before = cluster.cpu_seconds()
+    received = sum(float(each["received (msg/s)"]) for each in stream(cluster, 10))
+    return 1e6 * (cluster.cpu_seconds() - before) / received
+
+
+def p99_millis(cluster: Cluster) -> float:
+    """The median of the seconds, once the clients have started."""
+    return median(float(each["99th p. consumer latency (µs)"]) for each in stream(cluster, 10, "--rate", "5000")[3:]) / 1000
+
+
+def main(clusters: list[Cluster]) -> None:
+    def measure(scenario: str, unit: str, figure: Callable[[Cluster], float], rounds: int = ROUNDS) -> None:
+        for _ in range(rounds):
+            for each in clusters:
+                print(scenario, unit, each.name, f"{figure(each):.3f}", sep="\t", flush=True)
+
+    measure("Resident memory of a node, idle", "MiB", Cluster.resident_mib, 1)
+    measure("CPU per message, first 10 s", "µs", cpu_micros, 1)
+    measure("Publish 1 KB and wait", "ms", lambda each: confirm(each, 1000))
+    measure("Publish 1 MB and wait", "ms", lambda each: confirm(each, 2**20))
+    measure("Exclusive queue: declare, bind, delete", "ms", exclusive_queue)
+    measure("Connect, redeclare, publish, close", "ms", short_connection)
+    measure("New queue: declare, confirm, delete", "ms", new_queue)
+    measure("Declare a durable, unmirrored queue", "ms", declaration)
+    measure("CPU per message, warm", "µs", cpu_micros)
+    measure("p99 latency at 5,000 messages/s", "ms", p99_millis, 2)
+    time.sleep(REST_SECONDS)
+    measure("Resident memory, 2 minutes after load", "MiB", Cluster.resident_mib, 1)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
+    main([Cluster(each) for each in sys.argv[2:]])
