@@ -1,55 +1,55 @@
 #!/usr/bin/python3
-"""Draws the CPU time per message of a run as SVG.
+"""Draws the medians of a run of compare.py as SVG.
 
 usage: benchmarks/chart.py RESULTS.tsv > CHART.svg
-
-Each line of the results has a scenario, a broker, the number of the repetition, and figures as name=value.
 """
 import sys
+from collections.abc import Iterator
 from html import escape
+from pathlib import Path
 from statistics import median
 
-BROKERS = {"rabbit": ("RabbitMQ 3.10.8", "#8a8f98"), "leveret": ("Leveret", "#1f6f54")}
-WIDTH, LEFT, BAR, TOP, ROW = 760, 190, 440, 60, 42
+COLOURS = ["#8a8f98", "#c9a15a", "#1f6f54"]
+WIDTH, LEFT, BAR, TOP, LINE, GAP = 820, 310, 440, 60, 16, 10
+TITLE = "Three nodes each, on two cores. Shorter is better. Each scenario has its own scale."
 
 
-def medians(path):
-    """For each scenario with a CPU time, that of each broker."""
-    runs = {}
-    with open(path) as lines:
-        for line in lines:
-            scenario, broker, _, *figures = line.rstrip("\n").split("\t")
-            cpu = dict(each.split("=") for each in figures).get("cpu_us")
-            if cpu:
-                runs.setdefault(scenario, {}).setdefault(broker, []).append(float(cpu))
+def medians(path: str) -> dict[str, dict[str, float]]:
+    """By scenario and broker."""
+    runs: dict[str, dict[str, list[float]]] = {}
+    for line in Path(path).read_text().splitlines():
+        scenario, unit, broker, figure = line.split("\t")
+        runs.setdefault(f"{scenario} ({unit})", {}).setdefault(broker, []).append(float(figure))
     return {scenario: {broker: median(all_) for broker, all_ in of.items()} for scenario, of in runs.items()}
 
 
-def text(x, y, words, more=""):
+def text(x: float, y: int, words: str, more: str = "") -> str:
     return f'<text x="{x:.0f}" y="{y}" {more}>{escape(words)}</text>'
 
 
-def bar(x, y, width, colour):
+def bar(x: int, y: int, width: float, colour: str) -> str:
     return f'<rect x="{x}" y="{y}" width="{width:.1f}" height="14" fill="{colour}"/>'
 
 
-def chart(rows):
-    title = "CPU microseconds per message (S9: per connection). Shorter is better. Each pair has its own scale."
-    yield (f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {TOP + ROW * len(rows)}" role="img"'
-           f' font-family="sans-serif" font-size="13"><title>{title}</title><rect width="100%" height="100%" fill="white"/>')
-    yield text(10, 20, title)
-    for place, (name, colour) in enumerate(BROKERS.values()):
-        yield bar(LEFT + 160 * place, 32, 14, colour) + text(LEFT + 160 * place + 20, 44, name)
-    for row, (scenario, cpu) in enumerate(rows.items()):
-        y = TOP + ROW * row
-        yield text(LEFT - 10, y + 20, scenario, 'text-anchor="end"')
-        for place, (broker, (_, colour)) in enumerate(BROKERS.items()):
-            width = BAR * cpu[broker] / max(cpu.values())
-            ratio = f" (÷ {cpu['rabbit'] / cpu[broker]:.1f})" if place else ""
-            yield bar(LEFT, y + 16 * place, width, colour)
-            yield text(LEFT + width + 6, y + 16 * place + 12, f"{cpu[broker]:,.1f}{ratio}")
+def chart(rows: dict[str, dict[str, float]]) -> Iterator[str]:
+    brokers = list(zip(next(iter(rows.values())), COLOURS, strict=True))
+    height = LINE * len(brokers) + GAP
+    yield (f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {TOP + height * len(rows)}" role="img"'
+           f' font-family="sans-serif" font-size="13"><title>{TITLE}</title><rect width="100%" height="100%" fill="white"/>')
+    yield text(10, 20, TITLE)
+    for place, (broker, colour) in enumerate(brokers):
+        yield bar(LEFT + 160 * place, 32, 14, colour) + text(LEFT + 160 * place + 20, 44, broker)
+    for row, (scenario, figures) in enumerate(rows.items()):
+        y = TOP + height * row
+        yield text(LEFT - 10, y + height // 2, scenario, 'text-anchor="end"')
+        for place, (broker, colour) in enumerate(brokers):
+            width = BAR * figures[broker] / max(figures.values())
+            yield bar(LEFT, y + LINE * place, width, colour)
+            yield text(LEFT + width + 6, y + LINE * place + 12, f"{figures[broker]:,.1f}")
     yield "</svg>"
 
 
 if __name__ == "__main__":
-    print("\n".join(chart(medians(sys.argv[1])))) if len(sys.argv) == 2 else sys.exit(__doc__)
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    print("\n".join(chart(medians(sys.argv[1]))))
