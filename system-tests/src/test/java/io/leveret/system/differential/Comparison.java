@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.system.differential.Session.Broker;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,13 +98,13 @@ final class Comparison {
         return result;
     }
 
-    /** RabbitMQ hangs at some declarations of quorum queues. Silence of Leveret fails the test. */
+    /** RabbitMQ hangs at some odd declarations. Silence of Leveret fails the test. */
     private static boolean isAnswered(Step step, Session theirs) throws IOException, InterruptedException {
         theirs.forget();
         try {
             step.action().run(theirs);
             return true;
-        } catch (SocketTimeoutException silent) {
+        } catch (SocketTimeoutException | HttpTimeoutException silent) {
             return false;
         }
     }
