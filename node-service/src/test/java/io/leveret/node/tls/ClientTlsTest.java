@@ -52,11 +52,14 @@ class ClientTlsTest {
                 Socket plain = new Socket(here, listener.getLocalPort());
                 Socket accepted = listener.accept()) {
             CompletableFuture.runAsync(((SSLSocket) accepted)::getSession);
-            return ClientTls.of(options, false)
-                    .connect(plain, "localhost", plain.getPort())
-                    .getSession()
-                    .getPeerPrincipal()
-                    .getName();
+            // Closed first, or closing the server's TLS socket may wait for the client for ever.
+            try (plain) {
+                return ClientTls.of(options, false)
+                        .connect(plain, "localhost", plain.getPort())
+                        .getSession()
+                        .getPeerPrincipal()
+                        .getName();
+            }
         }
     }
 }
