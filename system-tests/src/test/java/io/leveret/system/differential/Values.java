@@ -197,6 +197,7 @@ final class Values {
     Map<String, Object> exchangeArguments() {
         Map<String, Object> arguments = new TreeMap<>();
         maybe(25, arguments, "alternate-exchange", chance(85) ? exchange() : anything());
+        arguments.remove("alternate-exchange", ""); // a documented difference, which would show only at a later publish
         maybe(5, arguments, "other", anything());
         return arguments;
     }
