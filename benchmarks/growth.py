@@ -265,7 +265,7 @@ def main(jar, mode=None):
     else:
         with tempfile.TemporaryDirectory() as data:
             # Compiler threads that stay can be subtracted, and a complete compaction leaves no garbage in the figures.
-            options = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads -XX:HeapMaximumCompactionInterval=0"
+            options = "-Xmx1g -XX:+UseParallelGC -XX:-UseDynamicNumberOfCompilerThreads -XX:HeapMaximumCompactionInterval=0"
             with node("start", data, options) as running:
                 growth(running.process.pid)
 
