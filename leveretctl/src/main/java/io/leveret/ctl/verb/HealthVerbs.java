@@ -148,7 +148,7 @@ final class HealthVerbs {
                 findings);
     }
 
-    /** Nodes before 0.4.0 give no {@code readable_name}. */
+    /** Nodes before 1.0.0 give no {@code readable_name}. */
     static String readable(JsonNode queue) {
         return "queue '" + queue.path("name").asString("") + "' in vhost '"
                 + queue.path("vhost").asString("") + "'";

@@ -76,7 +76,7 @@ final class QueueWaits {
                     () -> call.client().ask("GET", "/rebalance/progress", null),
                     each -> !each.isOk() || each.body().path("ended").asBoolean());
             if (answer.isMissing()) {
-                call.say("The rebalance continues in the background: nodes before 0.4.0 do not report its progress");
+                call.say("The rebalance continues in the background: nodes before 1.0.0 do not report its progress");
                 return;
             }
             JsonNode progress = ControlClient.accepted(answer).body();

@@ -85,7 +85,7 @@ public record NodeReport(
         DETAILS,
         EXCHANGES,
         NODE,
-        /** Releases before 0.4.0 ignore this. */
+        /** Releases before 1.0.0 ignore this. */
         SET_ASIDE,
         /** Sums that replace the lists of queues, connections and channels. */
         TOTALS,

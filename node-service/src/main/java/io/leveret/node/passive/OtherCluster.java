@@ -90,7 +90,7 @@ final class OtherCluster implements AutoCloseable {
         } catch (ClientException e) {
             boolean isUnknown = request instanceof LinkRequest.Hello && !e.isOfChannel();
             throw new LinkException(shown + ": " + e.reason()
-                    + (isUnknown ? ". The other cluster must run Leveret 0.4.0 or later" : ""));
+                    + (isUnknown ? ". The other cluster must run Leveret 1.0.0 or later" : ""));
         }
     }
 

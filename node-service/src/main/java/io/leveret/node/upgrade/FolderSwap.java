@@ -29,7 +29,7 @@ final class FolderSwap {
     static final String ORIGINAL = "format-1";
     private static final String IDENTITY = "identity";
     private static final byte[] MARKER =
-            "This folder is being converted. Start Leveret 0.4.0 or later to finish that.\n"
+            "This folder is being converted. Start Leveret 1.0.0 or later to finish that.\n"
                     .getBytes(StandardCharsets.UTF_8);
 
     /** One durable change. It does nothing when it is repeated. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A consumer.
  *
  * @param activityStatus {@code up}, {@code single_active}, {@code waiting} or {@code suspected_down}
- * @param timeoutMillis how long a delivery may stay unsettled; 0 for no limit, and absent from nodes before 0.4.0
+ * @param timeoutMillis how long a delivery may stay unsettled; 0 for no limit, and absent from nodes before 1.0.0
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConsumerView(
