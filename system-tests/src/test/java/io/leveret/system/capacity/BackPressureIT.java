@@ -77,8 +77,8 @@ class BackPressureIT {
 
     @Test
     void fastPublishersAreSlowedDown() throws Exception {
-        int publishers = 48;
-        int each = 16;
+        int publishers = 192;
+        int each = 4;
         declare("flood");
         declare("aside");
         List<CompletableFuture<Void>> flood = new ArrayList<>();

@@ -63,7 +63,8 @@ public final class AmqpServer implements AutoCloseable {
                         services.usage(),
                         config.ownerPrefix().hashCode()),
                 intake,
-                new LargeBodies(LargeBodies.bytesMax(heapBytes), intake, loops.next()));
+                new LargeBodies(LargeBodies.bytesMax(heapBytes), intake, loops.next()),
+                new MediumBodies(LargeBodies.bytesMax(heapBytes)));
     }
 
     /** The connections of this server. */

@@ -52,6 +52,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     private final FrameDecoder decoder;
     private final Handshake handshake;
     private final PublishWindow window;
+    private final BodyBudget budget;
     private final ReadingGate reading;
     private final ReadPauses pauses;
     private final PublisherBlock block;
@@ -82,6 +83,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         this.clock = clock;
         this.window = new PublishWindow(registry.intake().share());
         this.reading = new ReadingGate(socket, window);
+        this.budget = new BodyBudget(registry.bodies(), registry.mediumBodies(), executor, reading, window);
         this.pauses = new ReadPauses(reading, executor, clock);
         this.out = new Outbound(
                 socket, executor, reading, this::writable, () -> giveUp("reads nothing of what it is sent"));
@@ -339,7 +341,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 out,
                 window,
                 config.limits(),
-                new BodyBudget(registry.bodies(), executor, reading),
+                budget,
                 registry.admission(),
                 done.hasCapability("consumer_cancel_notify"),
                 done.isQosPerChannel(),
@@ -396,6 +398,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     @Override
     public void published() {
         reading.published();
+        budget.settle();
     }
 
     @Override
@@ -410,6 +413,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     @Override
     public void answered() {
         reading.answered();
+        budget.settle();
     }
 
     @Override

@@ -29,6 +29,7 @@ public final class ConnectionRegistry {
     private final Admission admission;
     private final PublishBacklog intake;
     private final LargeBodies bodies;
+    private final MediumBodies mediumBodies;
     private final ClientTotals totals = new ClientTotals();
     private final Map<OpenConnection, ClientTotals.Share> shares = new ConcurrentHashMap<>();
     private final Set<OpenConnection> open = shares.keySet();
@@ -45,10 +46,11 @@ public final class ConnectionRegistry {
     private volatile @Nullable String alarm;
     private volatile Set<VhostName> switching = Set.of();
 
-    ConnectionRegistry(Admission admission, PublishBacklog intake, LargeBodies bodies) {
+    ConnectionRegistry(Admission admission, PublishBacklog intake, LargeBodies bodies, MediumBodies mediumBodies) {
         this.admission = admission;
         this.intake = intake;
         this.bodies = bodies;
+        this.mediumBodies = mediumBodies;
     }
 
     /** How many connections and channels were opened and closed since the node started. */
@@ -131,6 +133,10 @@ public final class ConnectionRegistry {
 
     LargeBodies bodies() {
         return bodies;
+    }
+
+    MediumBodies mediumBodies() {
+        return mediumBodies;
     }
 
     /** How many connections are open. */

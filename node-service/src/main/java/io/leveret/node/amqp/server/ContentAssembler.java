@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * the header announces, unless the {@link BodyBudget} has granted the whole body.
  */
 final class ContentAssembler implements BodyBudget.BodyListener {
-    /** Memory for a body up to this size is allocated when its header arrives. */
-    private static final int ALLOCATED_BYTES_MAX = 1 << 20;
 
     private static final byte[] EMPTY = new byte[0];
 
@@ -85,7 +83,7 @@ final class ContentAssembler implements BodyBudget.BodyListener {
         hasHeader = true;
         announced = (int) bodySize;
         received = 0;
-        body = announced == 0 ? EMPTY : new byte[Math.min(announced, ALLOCATED_BYTES_MAX)];
+        body = EMPTY;
         if (announced == 0) {
             return finish(method);
         }
@@ -115,8 +113,7 @@ final class ContentAssembler implements BodyBudget.BodyListener {
     @Override
     public void bodyGranted() {
         if (method != null && hasHeader && body.length < announced) {
-            // Saves the copies of an array that grows with each frame.
-            body = Arrays.copyOf(body, announced);
+            body = received == 0 ? new byte[announced] : Arrays.copyOf(body, announced);
         }
     }
 

@@ -83,6 +83,10 @@ final class PublishWindow {
         return messages == 0 || (messages <= MESSAGES_MAX / 2 && bytes <= BYTES_MAX / 2 && !share.isOver());
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     int messages() {
         return messages;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the {@link PublishWindow} is full, until it is half empty;
  *   <li>an alarm blocks the connection;
  *   <li>the {@link CommandBacklog} of a channel is full, until it is empty;
- *   <li>a large body waits for memory ({@link BodyBudget});
+ *   <li>a body waits for memory ({@link BodyBudget});
  *   <li>the client leaves too much unread ({@link UnreadWatch}).
  * </ul>
  *
@@ -78,7 +78,7 @@ final class ReadingGate {
         update();
     }
 
-    /** A large body begins (true) or ends to wait for memory. */
+    /** A body begins (true) or ends to wait for memory. */
     void awaitMemory(boolean isWaiting) {
         bodiesWaiting += isWaiting ? 1 : -1;
         update();

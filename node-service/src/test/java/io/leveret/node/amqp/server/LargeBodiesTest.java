@@ -15,6 +15,7 @@ class LargeBodiesTest {
     private final ManualExecutor loop = new ManualExecutor();
     private final PublishBacklog intake = new PublishBacklog(Long.MAX_VALUE, Long.MAX_VALUE, () -> false);
     private final LargeBodies bodies = new LargeBodies(100 * MIB, intake, loop);
+    private final PublishWindow window = new PublishWindow(intake.share());
     private final List<String> heard = new ArrayList<>();
 
     private LargeBodies.Claim claim(String name, int mebibytes, boolean mayWait) {
@@ -85,8 +86,8 @@ class LargeBodiesTest {
     @Test
     void aConnectionIsNotReadWhileItsLargeBodyWaitsAndASecondOneIsRefused() {
         EmbeddedChannel socket = new EmbeddedChannel();
-        ReadingGate reading = new ReadingGate(socket, new PublishWindow(intake.share()));
-        BodyBudget budget = new BodyBudget(bodies, loop, reading);
+        ReadingGate reading = new ReadingGate(socket, window);
+        BodyBudget budget = budget(reading);
         LargeBodies.Claim other = claim("other", 90, true);
         BodyBudget.Reservation first = budget.reserve(50 * MIB, listener("first"));
         loop.runAll();
@@ -115,17 +116,20 @@ class LargeBodiesTest {
 
     @Test
     void smallBodiesOfOneConnectionAreBoundedTogether() {
-        EmbeddedChannel socket = new EmbeddedChannel();
-        BodyBudget budget = new BodyBudget(bodies, loop, new ReadingGate(socket, new PublishWindow(intake.share())));
+        BodyBudget budget = budget(new ReadingGate(new EmbeddedChannel(), window));
         claim("all", 100, true);
-        for (int i = 0; i < BodyBudget.SMALL_BYTES_MAX / BodyBudget.SMALL_BODY_BYTES; i++) {
-            budget.reserve(BodyBudget.SMALL_BODY_BYTES, listener("small"));
+        for (int i = 0; i < BodyBudget.SMALL_BYTES_MAX / MIB; i++) {
+            budget.reserve(MIB, listener("small"));
         }
         loop.runAll();
-        assertThat(heard).containsExactly("all granted");
-        budget.reserve(BodyBudget.SMALL_BODY_BYTES, listener("one more"));
+        assertThat(heard).hasSize(9).containsOnly("all granted", "small granted");
+        budget.reserve(MIB, listener("one more"));
         loop.advanceMillis(LargeBodies.WAIT_NANOS_MAX / 1_000_000 + 1_000);
         assertThat(heard).endsWith("one more refused");
+    }
+
+    private BodyBudget budget(ReadingGate reading) {
+        return new BodyBudget(bodies, new MediumBodies(100 * MIB), loop, reading, window);
     }
 
     private BodyBudget.BodyListener listener(String name) {
