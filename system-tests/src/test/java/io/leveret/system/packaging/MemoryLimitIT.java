@@ -43,7 +43,8 @@ class MemoryLimitIT {
     @BeforeAll
     static void build() throws Exception {
         engine = DockerEngine.withBuiltJars();
-        engine.docker("build", "--tag", "leveret", Cluster.HOME.toString());
+        // Without its CDS archive, a JVM needs about 70 MiB more.
+assertThat(engine.docker("build", "--tag", "leveret", Cluster.HOME.toString())).doesNotContain("no archive of classes");
     }
 
     @Test
