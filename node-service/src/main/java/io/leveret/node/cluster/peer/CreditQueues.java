@@ -13,6 +13,9 @@ final class CreditQueues {
     /** The set of all classes, as {@link #send} returns it. */
     static final int ALL = (1 << PeerClass.COUNT) - 1;
 
+    /** A leader may get a message of the maximum size from each of three nodes, and smaller ones beside them. */
+    private static final int LARGEST_AT_ONCE = 4;
+
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays
     private final ArrayDeque<Segment>[] waiting = new ArrayDeque[PeerClass.COUNT];
 
@@ -63,9 +66,13 @@ final class CreditQueues {
         return waitingBytes;
     }
 
-    /** Whether more waits than may. A single message may be as large as the bound. */
+    /** Whether more waits than may. A few messages may each be as large as the bound. */
     boolean isOver(long bytesMax) {
-        return waitingBytes > bytesMax && waitingBytes - largest() > bytesMax;
+        if (waitingBytes <= bytesMax) {
+            return false;
+        }
+        long largest = largest();
+        return waitingBytes > Math.max(bytesMax + largest, LARGEST_AT_ONCE * largest);
     }
 
     private int largest() {

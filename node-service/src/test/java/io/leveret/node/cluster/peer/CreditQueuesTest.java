@@ -1,0 +1,33 @@
+package io.leveret.node.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.cluster.peer.NettyPeerOutbox.Segment;
+import io.netty.buffer.Unpooled;
+import org.junit.jupiter.api.Test;
+
+class CreditQueuesTest {
+    private static final int BOUND = 128 << 20;
+
+    private final CreditQueues queues = new CreditQueues();
+
+    private boolean isOverAfter(int count, int bytes) {
+        for (int i = 0; i < count; i++) {
+            queues.add(new Segment(PeerClass.LIVE, Unpooled.EMPTY_BUFFER, bytes));
+        }
+        return queues.isOver(BOUND);
+    }
+
+    @Test
+    void theLargestMessageFromEachOfThreeNodesMayWait() {
+        assertThat(isOverAfter(3, BOUND + 100)).isFalse();
+        assertThat(isOverAfter(64, 1 << 20)).isFalse();
+        assertThat(isOverAfter(1, BOUND + 100)).isTrue();
+    }
+
+    @Test
+    void smallMessagesKeepToTheBound() {
+        assertThat(isOverAfter(128, 1 << 20)).isFalse();
+        assertThat(isOverAfter(2, 1 << 20)).isTrue();
+    }
+}
