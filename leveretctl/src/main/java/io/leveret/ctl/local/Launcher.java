@@ -62,7 +62,9 @@ final class Launcher {
                 folder.nodes().stream().map(LocalNode::member).collect(Collectors.joining(",")));
         own.put("LEVERET_AMQP_PORT", Integer.toString(node.amqpPort()));
         own.put("LEVERET_JAR", programs.node().toString());
-        launch(node.name(), "run-node", node.controlPort(), own);
+        List<Integer> ports =
+                folder.isWitness(node) ? List.of(node.controlPort()) : List.of(node.controlPort(), node.amqpPort());
+        launch(node.name(), "run-node", ports, own);
     }
 
     /** Does nothing if the admin runs. */
@@ -74,7 +76,7 @@ final class Launcher {
                 "LEVERET_NODES",
                 brokers.stream().map(each -> "127.0.0.1:" + each.controlPort()).collect(Collectors.joining(",")));
         own.put("LEVERET_JAR", programs.admin().toString());
-        if (launch(ADMIN, "run-admin", ADMIN_PORT, own)) {
+        if (launch(ADMIN, "run-admin", List.of(ADMIN_PORT), own)) {
             Files.write(
                     knownToAdmin(),
                     brokers.stream()
@@ -88,14 +90,17 @@ final class Launcher {
         return folder.of(ADMIN).resolve("nodes");
     }
 
-    private boolean launch(String name, String script, int port, Map<String, String> own) throws IOException {
+    private boolean launch(String name, String script, List<Integer> ports, Map<String, String> own)
+            throws IOException {
         if (processes.runs(name)) {
             return false;
         }
         // The answers of another cluster would pass for those of this one.
-        if (!Await.until(CLOSING_SECONDS, () -> !Probe.isOpen(port))) {
-            throw new LocalFailure(
-                    name + " needs port " + port + ", which is in use. Stop the other cluster or program first");
+        for (int port : ports) {
+            if (!Await.until(CLOSING_SECONDS, () -> !Probe.isOpen(port))) {
+                throw new LocalFailure(
+                        name + " needs port " + port + ", which is in use. Stop the other cluster or program first");
+            }
         }
         own.put("LEVERET_DATA", folder.of(name).resolve("data").toString());
         own.put("LEVERET_SECRET_FILE", secret.toString());

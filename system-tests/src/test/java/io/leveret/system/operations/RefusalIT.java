@@ -3,7 +3,9 @@ package io.leveret.system.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.FreePorts;
 import io.leveret.system.harness.OnSharedCluster;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node that cannot start logs the reason in one line. A running node does not reveal its secret. */
 @Tag("ci")
@@ -41,6 +45,26 @@ class RefusalIT {
 
         assertThat(wrong.code()).isNotZero();
         assertThat(lastLine(wrong)).contains("LEVERET_AMQP_PORT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, port for peers", "2, Raft port", "3, control port", "4, AMQP port"})
+    void theErrorNamesAPortInUse(int index, String name) throws Exception {
+        int[] ports = FreePorts.find(5);
+        try (ServerSocket taken = new ServerSocket(ports[index])) {
+            Cluster.Output refused = cluster.runNode(Map.of(
+                    "LEVERET_INITIAL_MEMBERS",
+                    "rabbit1@localhost=127.0.0.1:%d:%d:%d:%d".formatted(ports[0], ports[1], ports[2], ports[3]),
+                    "LEVERET_NODE_NAME",
+                    "rabbit1@localhost",
+                    "LEVERET_AMQP_PORT",
+                    String.valueOf(ports[4])));
+
+            assertThat(refused.code()).isNotZero();
+            assertThat(refused.out())
+                    .containsPattern(
+                            "cannot start: the " + name + " \\S*" + taken.getLocalPort() + " cannot be opened");
+        }
     }
 
     @Test

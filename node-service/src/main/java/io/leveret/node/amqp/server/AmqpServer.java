@@ -141,10 +141,9 @@ public final class AmqpServer implements AutoCloseable {
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
         if (!binding.isSuccess()) {
             closeListeners();
-            throw new IllegalStateException(
-                    "port " + address.getPort() + " cannot be opened: "
-                            + binding.cause().getMessage(),
-                    binding.cause());
+            // Without the cause, because a node that cannot start prints the innermost message.
+            throw new IllegalStateException("the AMQP port " + address.getPort() + " cannot be opened: "
+                    + binding.cause().getMessage());
         }
         Channel bound = binding.channel();
         listeners.add(bound);

@@ -46,7 +46,8 @@ final class PeerServer {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new UncheckedIOException(new IOException("cannot listen for peers on " + address, bound.cause()));
+            throw new UncheckedIOException(new IOException("the port for peers " + address + " cannot be opened: "
+                    + bound.cause().getMessage()));
         }
         listening = bound.channel();
         return ((InetSocketAddress) listening.localAddress()).getPort();

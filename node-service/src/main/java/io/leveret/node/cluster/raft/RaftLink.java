@@ -3,6 +3,8 @@ package io.leveret.node.cluster.raft;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.Interruption;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +69,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     private final RaftPeerId self;
     private final RaftServer server;
+    private final InetSocketAddress listenAddress;
     private final RaftClientRpc rpc;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -94,6 +97,8 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         clusterName = settings.clusterName();
         groupId = groupId(clusterName, generation);
         self = RaftPeerId.valueOf(settings.node().value());
+        listenAddress =
+                new InetSocketAddress(settings.listenAddress(), settings.self().port());
         voters = settings.voters().stream().map(RaftLink::peer).toList();
         Parameters parameters = parameters(settings, answering);
         RaftServer.Builder builder = RaftServer.newBuilder()
@@ -162,8 +167,18 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     }
 
     void start() throws IOException {
+        requireFree(listenAddress);
         server.start();
         candidacy.begin(division());
+    }
+
+    /** Ratis would call {@code System.exit}, whose hook waits for this thread to finish the start. */
+    private static void requireFree(InetSocketAddress address) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(address);
+        } catch (IOException e) {
+            throw new IllegalStateException("the Raft port " + address + " cannot be opened: " + e.getMessage());
+        }
     }
 
     private RaftGroup group(boolean isMember) {

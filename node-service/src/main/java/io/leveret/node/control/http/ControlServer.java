@@ -8,6 +8,8 @@ import org.apache.coyote.AbstractProtocol;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
+import org.springframework.boot.web.server.WebServerException;
+import org.springframework.core.NestedExceptionUtils;
 
 /** The HTTP server on the control port: the control API, and the probes for balancers and orchestrators. */
 public final class ControlServer implements AutoCloseable {
@@ -21,7 +23,7 @@ public final class ControlServer implements AutoCloseable {
      *
      * @param api see {@code ControlApi.servlet}
      * @param isReady whether clients can be served; any thread
-     * @throws WebServerException when the port is taken
+     * @throws IllegalStateException when the port is taken
      */
     public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier isReady) {
         if (address.isUnresolved()) {
@@ -42,7 +44,13 @@ public final class ControlServer implements AutoCloseable {
             context.addServlet("control", api).addMapping("/control/*");
             context.addServlet("probes", new ProbeServlet(isReady)).addMapping("/");
         });
-        server.start();
+        try {
+            server.start();
+        } catch (WebServerException e) {
+            // Without the cause, because a node that cannot start prints the innermost message.
+            throw new IllegalStateException("the control port " + factory.getPort() + " cannot be opened: "
+                    + NestedExceptionUtils.getMostSpecificCause(e).getMessage());
+        }
     }
 
     /** The port that was opened. */
