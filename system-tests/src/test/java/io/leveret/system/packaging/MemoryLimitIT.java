@@ -44,7 +44,8 @@ class MemoryLimitIT {
     static void build() throws Exception {
         engine = DockerEngine.withBuiltJars();
         // Without its CDS archive, a JVM needs about 70 MiB more.
-assertThat(engine.docker("build", "--tag", "leveret", Cluster.HOME.toString())).doesNotContain("no archive of classes");
+        assertThat(engine.docker("build", "--tag", "leveret", Cluster.HOME.toString()))
+                .doesNotContain("no archive of classes");
     }
 
     @Test
