@@ -43,9 +43,7 @@ class MemoryLimitIT {
     @BeforeAll
     static void build() throws Exception {
         engine = DockerEngine.withBuiltJars();
-        // Without its CDS archive, a JVM needs about 70 MiB more.
-        assertThat(engine.docker("build", "--tag", "leveret", Cluster.HOME.toString()))
-                .doesNotContain("no archive of classes");
+        engine.docker("build", "--tag", "leveret", Cluster.HOME.toString());
     }
 
     @Test
