@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -62,7 +63,7 @@ class BackPressureIT {
             try {
                 work.run();
                 done.complete(null);
-            } catch (Exception e) {
+            } catch (Exception | AssertionError e) {
                 done.completeExceptionally(e);
             }
         });
@@ -132,6 +133,34 @@ class BackPressureIT {
                 }
             });
         }
+    }
+
+    /** They need no fsync, so only their paging can slow the publishers down. */
+    @Test
+    void transientMessagesWaitForTheirPaging() throws Exception {
+        List<String> alarms = new CopyOnWriteArrayList<>();
+        List<CompletableFuture<Void>> flood = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            String queue = "transient." + i;
+            byte[] body = new byte[(16 * KIB) << (i % 3 * 3)];
+            int count = 64 * MIB / body.length;
+            declare(queue);
+            flood.add(start(() -> {
+                try (Connection connection = cluster.connect(1)) {
+                    connection.addBlockedListener(alarms::add, () -> {});
+                    Channel channel = connection.createChannel();
+                    channel.confirmSelect();
+                    for (int number = 0; number < count; number++) {
+                        channel.basicPublish("", queue, MessageProperties.MINIMAL_BASIC, body);
+                    }
+                    channel.waitForConfirmsOrDie(300_000);
+                    assertThat(channel.basicGet(queue, true).getBody()).isEqualTo(body);
+                    assertThat(channel.queueDelete(queue).getMessageCount()).isEqualTo(count - 1);
+                }
+            }));
+        }
+        all(flood).get(5, TimeUnit.MINUTES);
+        assertThat(alarms).as("the heap never fills up").isEmpty();
     }
 
     @Test

@@ -167,6 +167,8 @@ public final class ResidentBodies {
             }
             live.skip(unplaced);
         }
+        // The last sweep could not free these, so they count as added since.
+        sweptBytes -= bytes;
         return found;
     }
 

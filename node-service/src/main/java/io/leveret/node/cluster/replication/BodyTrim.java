@@ -1,8 +1,9 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.LiveMessage;
+import io.leveret.node.broker.queue.LiveMessages;
 import io.leveret.node.broker.queue.ResidentBodies;
-import java.util.List;
 
 /**
  * Keeps the bodies that one replica has in memory within its share of the budget. Those of transient messages go to the
@@ -10,14 +11,19 @@ import java.util.List;
  */
 final class BodyTrim {
     private static final long PAGED_BYTES_AT_ONCE = 1 << 20;
+    /** After a batch that pages out this much, more may be left. */
+    private static final long BEHIND_BYTES = 256 << 10;
 
     private final ReplicaParts replica;
     private final ResidentBodies bodies;
+    private final SharedDelay.Task later;
+    private long pagedPosition = LiveMessage.NO_POSITION;
 
     BodyTrim(ReplicaParts replica, QueuePolicy policy) {
         this.replica = replica;
         this.bodies =
                 new ResidentBodies(replica.state().queue().live(), replica.context().budget, replica.disk()::isOnDisk);
+        this.later = replica.disk().loop().soon().task(replica.executor().contained(this::planTrim));
         bodies.setLazy(policy.isLazy());
     }
 
@@ -25,21 +31,53 @@ final class BodyTrim {
         bodies.setLazy(isLazy);
     }
 
-    /** Called at the end of each batch. */
-    void trim(boolean isMirror) {
+    /**
+     * Called at the end of each batch.
+     *
+     * @return whether transient messages arrive faster than they are paged out. Their answers must then wait, because
+     *     nothing else slows their publishers down. Another batch follows soon.
+     */
+    boolean trim(boolean isMirror) {
         bodies.setUnread(isMirror && replica.state().isDurable());
         bodies.trim();
+        if (!bodies.isOver() || isAllJournalled()) {
+            return false;
+        }
         // A journal that cannot keep up would hold the same bodies in memory once more.
-        if (bodies.isOver() && !replica.disk().isCongested()) {
-            List<LiveMessage> unplaced = bodies.unplaced(PAGED_BYTES_AT_ONCE);
-            for (LiveMessage each : unplaced) {
-                // A persistent message of a durable queue is on its way to the journal already.
-                boolean isJournalled = replica.state().isDurable() && each.isPersistent();
-                if (each.message() != null && !isJournalled) {
-                    replica.disk().page(each, each.message());
-                }
+        if (replica.disk().isCongested()) {
+            later.plan();
+            return true;
+        }
+        boolean isBehind = page() >= BEHIND_BYTES;
+        if (isBehind) {
+            replica.executor().execute(this::planTrim);
+        } else if (pagedPosition != LiveMessage.NO_POSITION && !replica.disk().isOnDisk(pagedPosition)) {
+            later.plan();
+        }
+        return isBehind;
+    }
+
+    private boolean isAllJournalled() {
+        LiveMessages live = replica.state().queue().live();
+        return replica.state().isDurable() && live.persistentCount() == live.count();
+    }
+
+    /** @return the bytes that were paged out */
+    private long page() {
+        long bytes = 0;
+        for (LiveMessage each : bodies.unplaced(PAGED_BYTES_AT_ONCE)) {
+            Message message = each.message();
+            // A persistent message of a durable queue is on its way to the journal already.
+            if (message != null && !(replica.state().isDurable() && each.isPersistent())) {
+                pagedPosition = replica.disk().page(each, message);
+                bytes += message.memoryBytes();
             }
         }
+        return bytes;
+    }
+
+    private void planTrim() {
+        replica.batchEnd().plan();
     }
 
     /** Whether the share of this replica may shrink when other queues grow. */

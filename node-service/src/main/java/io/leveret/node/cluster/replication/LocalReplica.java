@@ -377,16 +377,17 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         if (isClosed || outage.isReadingBack()) {
             return;
         }
+        boolean isPagingBehind = bodies.trim(mirroring != null);
         if (leadership != null) {
+            leadership.core().holdTransientAnswers(isPagingBehind);
             leadership.endOfBatch();
             if (leadership.plannedMove().isUnderWay()) {
                 nextLeader.advance(leadership.plannedMove(), leadership.epoch());
             }
-        } else if (mirroring != null) {
+        } else if (mirroring != null && !isPagingBehind) {
             mirroring.endOfBatch();
         }
         disk().endOfBatch();
-        bodies.trim(mirroring != null);
     }
 
     @Override

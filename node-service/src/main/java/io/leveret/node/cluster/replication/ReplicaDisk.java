@@ -236,12 +236,14 @@ final class ReplicaDisk implements BodyReader {
         }
     }
 
-    /** Writes a transient message to the journal, so that its body can leave memory. */
-    void page(LiveMessage entry, Message message) {
+    /** Writes a transient message to the journal, so that its body can leave memory. @return its position */
+    long page(LiveMessage entry, Message message) {
         int described = write(new ReplicaRecord.Backfilled(MirrorCore.copy(entry, message)));
         written = null;
-        state.queue().live().setPosition(entry.id(), append(PAGED, described, message));
+        long position = append(PAGED, described, message);
+        state.queue().live().setPosition(entry.id(), position);
         loop.appended();
+        return position;
     }
 
     // ---- reading back

@@ -54,6 +54,7 @@ public final class LeaderCore implements QueueLog {
 
     private @Nullable OriginChannel latest;
     private boolean isRefusing;
+    private boolean isHoldingTransient;
 
     /**
      * @param state this node's replica, which this core owns while it leads
@@ -180,10 +181,9 @@ public final class LeaderCore implements QueueLog {
     }
 
     /**
-     * Refuses a message and ends its session. Otherwise a later publish of the session could be accepted before this
-     * one.
+     * Refuses a message and ends its session, or a later publish of the session could be accepted before this one. The
+     * origin keeps what is unanswered, and tries again.
      */
-    /** Ends the session. Its origin keeps what is unanswered, and tries again. */
     public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = origins.get(key);
@@ -417,6 +417,11 @@ public final class LeaderCore implements QueueLog {
         isRefusing = isRefusingNow;
     }
 
+    /** Holds back the answers that do not wait for the disk, which slows their publishers down. */
+    public void holdTransientAnswers(boolean isHolding) {
+        isHoldingTransient = isHolding;
+    }
+
     public boolean isRefusing() {
         return isRefusing;
     }
@@ -476,7 +481,9 @@ public final class LeaderCore implements QueueLog {
         boolean hasAdvanced = log.advance(onCommitted);
         if (!byReceived.isEmpty() || !byDurable.isEmpty()) {
             boolean isEnough = placement.inSyncCount() >= inSyncNeeded;
-            byReceived.release(log.committed(), isEnough, output);
+            if (!isHoldingTransient) {
+                byReceived.release(log.committed(), isEnough, output);
+            }
             byDurable.release(log.durable(), isEnough, output);
         }
         if (hasAdvanced && !inSync.streams().isEmpty()) {
