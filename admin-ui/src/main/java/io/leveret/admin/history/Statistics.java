@@ -22,8 +22,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Measures the cluster's totals for the charts. Memory holds a sample for every five seconds of the last ten minutes,
- * and the database one for every minute of the last week. A time without an answer is a gap in the chart, not a zero.
+ * Measures the cluster's totals for the charts. Memory holds a sample for every five seconds of the last ten minutes
+ * (fewer with many queues), and the database one for every minute of the last week. A time without an answer is a gap in the chart, not a zero.
  */
 @Component
 @Lazy(false)
@@ -34,6 +34,12 @@ public class Statistics {
     private static final Duration KEPT_EVERY = Duration.ofMinutes(1);
     private static final Duration KEPT_FOR = Duration.ofDays(7);
 
+    /** A sample reads every queue, so each so many queues leave one turn out. */
+    private static final int QUEUES_PER_SKIPPED_TURN = 3_000;
+
+    /** A chart would draw a longer pause as a gap. */
+    private static final int SKIPPED_TURNS_MAX = 2;
+
     /** A chart has no room for more points. */
     private static final int POINTS_MAX = 200;
 
@@ -42,6 +48,7 @@ public class Statistics {
     private final Clock clock;
     private final Deque<StatisticsSample.Sample> recent = new ArrayDeque<>();
     private Instant kept = Instant.EPOCH;
+    private int turnsToSkip;
 
     Statistics(BrokerQueries queries, StatisticsRepository samples, Clock clock) {
         this.queries = queries;
@@ -49,9 +56,13 @@ public class Statistics {
         this.clock = clock;
     }
 
-    /** Takes one sample. */
+    /** Takes one sample, if it is due. */
     @Scheduled(initialDelay = EVERY_MILLIS, fixedDelay = EVERY_MILLIS)
     void measure() {
+        if (turnsToSkip > 0) {
+            turnsToSkip--;
+            return;
+        }
         StatisticsSample.Sample sample = sample();
         if (sample == null) {
             return;
@@ -108,6 +119,7 @@ public class Statistics {
     private StatisticsSample.@Nullable Sample sample() {
         try {
             OverviewView overview = queries.get(ControlPath.of("overview"), OverviewView.class);
+            turnsToSkip = Math.min(SKIPPED_TURNS_MAX, overview.objectTotals().queues() / QUEUES_PER_SKIPPED_TURN);
             MessageStats stats = overview.messageStats();
             return new StatisticsSample.Sample(
                     clock.instant(),

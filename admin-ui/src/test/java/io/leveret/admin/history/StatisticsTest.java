@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Samples;
+import io.leveret.admin.web.text.Json;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import tools.jackson.databind.node.ObjectNode;
 
 class StatisticsTest extends AdminTest {
     @Autowired
@@ -37,6 +42,19 @@ class StatisticsTest extends AdminTest {
                 .filteredOn(task -> task.toString().endsWith("Statistics.measure"))
                 .singleElement(InstanceOfAssertFactories.type(FixedDelayTask.class))
                 .returns(Duration.ofSeconds(5), FixedDelayTask::getIntervalDuration);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2999, 6", "3000, 3", "50000, 2"})
+    void manyQueuesAreReadLessOften(int queues, int samplesInSixTurns) {
+        ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
+        overview.withObjectProperty("object_totals").put("queues", queues);
+        NODE.shows("/overview", overview);
+        int before = statistics.over(Duration.ofMinutes(10)).size();
+        for (int turn = 0; turn < 6; turn++) {
+            statistics.measure();
+        }
+        assertThat(statistics.over(Duration.ofMinutes(10))).hasSize(before + samplesInSixTurns);
     }
 
     @Test
