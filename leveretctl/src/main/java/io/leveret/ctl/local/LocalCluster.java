@@ -166,6 +166,11 @@ final class LocalCluster {
 
     void start(String name) throws IOException {
         Launcher launcher = launcher();
+        String process =
+                name.equals(Launcher.ADMIN) ? name : folder.member(name).name();
+        if (processes.runs(process)) {
+            err.println(process + " is already running");
+        }
         if (name.equals(Launcher.ADMIN)) {
             launcher.launchAdmin();
             launcher.awaitAdmin();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 
 /** Reads the arguments of {@code bin/leveret}, and runs the command. */
@@ -23,6 +24,7 @@ public final class LocalCommand {
                    bin/leveret kill NODE                     kill a node (kill -9)
                    bin/leveret stop NODE | start NODE        stop a node gracefully, start it again
                    bin/leveret status                        show which processes run
+                   bin/leveret version
             NODE is rabbit1, rabbit2, … or admin. 'start' and 'add' use the settings of the last 'up'.
             The data directory is --data DIR, or $LEVERET_DATA, or .leveret beside bin. In a checkout, 'up' builds first.
             """;
@@ -50,6 +52,11 @@ public final class LocalCommand {
             command.read(arguments.iterator());
             if (command.words.stream().anyMatch(List.of("-h", "--help", "help")::contains)) {
                 out.print(USAGE);
+                return 0;
+            }
+            if (command.words.equals(List.of("--version")) || command.words.equals(List.of("version"))) {
+                out.println(Objects.requireNonNullElse(
+                        LocalCommand.class.getPackage().getImplementationVersion(), "unknown"));
                 return 0;
             }
             Path data = command.data.isEmpty()

@@ -56,6 +56,7 @@ class ArchiveIT {
                 .contains("CycloneDX", "pkg:maven/com.hazelcast/hazelcast@", "picocli", "thymeleaf")
                 .doesNotContain("junit");
         assertThat(machine.shell("archive/bin/rabbitmqctl help")).contains("rabbitmqctl [");
+        assertThat(machine.shell("archive/bin/leveret --version").strip()).matches("\\d+\\.\\d+\\.\\d+.*");
         assertThat(machine.asRoot("archive/bin/rabbitmqadmin --version")).contains("Leveret");
         failOver(script -> machine.shell("export LEVERET_DATA=data PATH=$PWD/archive/bin:$PATH; " + script), "archive");
     }
