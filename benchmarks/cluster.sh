@@ -1,0 +1,28 @@
+#!/bin/sh
+# Runs three nodes and an admin until it is ended, with AMQP on PORT to PORT+2 and HTTP on PORT+10000, so that compare.py can
+# measure several builds or JVMs in one run. bin/prepare-node has made FOLDER, and bin/prepare-admin FOLDER/admin.
+set -eu
+port=${1:?usage: benchmarks/cluster.sh PORT FOLDER}
+folder=${2:?usage: benchmarks/cluster.sh PORT FOLDER}
+bin=$(dirname "$0")/../bin
+data=$(mktemp -d)
+started=
+trap 'kill $started; wait; rm -rf "$data"' EXIT
+trap exit INT TERM
+
+members=
+for each in $port $((port + 1)) $((port + 2)); do
+  members=$members,rabbit$each@localhost=127.0.0.1:$((each + 11000)):$((each + 12000)):$((each + 13000)):$((each + 14000))
+done
+LEVERET_SECRET=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
+export LEVERET_SECRET LEVERET_INITIAL_MEMBERS="${members#,}" LEVERET_BIND=127.0.0.1 LEVERET_METRICS_PORT=none
+
+for each in $port $((port + 1)) $((port + 2)); do
+  LEVERET_NODE_NAME=rabbit$each@localhost LEVERET_AMQP_PORT=$each LEVERET_DATA=$data/$each \
+    LEVERET_JAR=$folder/node-service.jar "$bin/run-node" &
+  started="$started $!"
+done
+LEVERET_ADMIN_BIND=127.0.0.1 LEVERET_ADMIN_PORT=$((port + 10000)) LEVERET_DATA=$data/admin \
+  LEVERET_JAR=$folder/admin/admin-ui.jar "$bin/run-admin" &
+started="$started $!"
+wait
