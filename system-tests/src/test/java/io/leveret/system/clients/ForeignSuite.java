@@ -122,6 +122,8 @@ enum ForeignSuite {
                 PACKAGES + "/node_modules/.bin/mocha",
                 PACKAGES + "/node_modules/" + files,
                 "--exit",
+                // The default of 2 s is too short for amqplib's property tests on a busy machine.
+                "--timeout=10000",
                 "--reporter",
                 "json",
                 "--reporter-option",

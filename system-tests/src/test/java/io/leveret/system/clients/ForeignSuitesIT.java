@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Requirement;
-import io.leveret.system.harness.Schedule;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,9 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,8 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 @Tag("suites")
-@Order(Schedule.LATE)
-@ResourceLock(Schedule.DEFAULT_PORTS)
+@Isolated("the suites race with their own timers, and lose beside another class")
 class ForeignSuitesIT {
     private static final Path EXPECTED = Path.of("src/test/resources/foreign-suites.txt");
     private static final int PORT = 5672;
