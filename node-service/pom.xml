@@ -11,8 +11,8 @@
   <properties>
     <!-- Three processes on two cores, because the tests with whole nodes mostly wait for time-outs. -->
     <forkCount>3</forkCount>
-    <!-- No test runs long enough to repay C2. FreePorts gives each fork a range of its own. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dfork=${surefire.forkNumber}</argLine>
+    <!-- No test runs long enough to repay C2. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
   </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId></dependency>
