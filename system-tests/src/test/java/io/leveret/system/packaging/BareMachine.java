@@ -9,11 +9,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
- * The home of the user nobody on a machine that has only the command {@code java} and BusyBox without {@code setsid}. BusyBox is
+ * The home of the user nobody on a machine that has only a JRE, and BusyBox without {@code setsid}. BusyBox is
  * also {@code /bin/sh} there, in a mount namespace of each command.
  */
 final class BareMachine implements AutoCloseable {
     private static final String BUSYBOX = "/bin/busybox";
+    /** Fewer than a vendor's JRE has, and none of the JDK's tools. */
+    private static final String JRE_MODULES =
+            "java.se,jdk.management,jdk.unsupported,jdk.net,jdk.crypto.ec,jdk.httpserver";
+
     private static final String AS_NOBODY = """
             mount --bind /bin/busybox /bin/sh
             exec setpriv --reuid nobody --regid nogroup --clear-groups env -i HOME="$PWD" PATH="$0" /bin/sh -ec "$1"
@@ -32,7 +36,8 @@ final class BareMachine implements AutoCloseable {
         Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwxr-xr-x"));
         asRoot(BUSYBOX + " --install -s ../commands; rm ../commands/setsid; ln -sf " + BUSYBOX
                 + " ../commands; chown nobody .");
-        Files.createSymbolicLink(commands.resolve("java"), Path.of(System.getProperty("java.home"), "bin/java"));
+        asRoot("'" + System.getProperty("java.home") + "/bin/jlink' --output ../jre --add-modules " + JRE_MODULES);
+        Files.createSymbolicLink(commands.resolve("java"), top.resolve("jre/bin/java"));
     }
 
     Path home() {
