@@ -57,7 +57,7 @@ public record PartSettings(
             throw new IOException(
                     "the data in " + data + " does not belong to " + config.nodeName() + ", but to one of "
                             + roster.members().stream().map(MemberAddress::name).toList()
-                            + ". Give the node its former name, or an empty data folder");
+                            + ". Give the node its former name, or an empty data directory");
         }
         return new PartSettings(config, roster.with(config.self()), version, tls);
     }

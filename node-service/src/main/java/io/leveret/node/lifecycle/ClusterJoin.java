@@ -185,7 +185,7 @@ public final class ClusterJoin {
         Roster roster = stored().orElseThrow();
         if (last != null && !last.node().equals(self.node())) {
             throw new IOException("the data in " + config.data() + " does not belong to " + self.node() + ", but to "
-                    + last.node() + ". Give the node its former name, or an empty data folder");
+                    + last.node() + ". Give the node its former name, or an empty data directory");
         }
         if (self.equals(last) || !roster.has(self.node())) {
             return;
@@ -201,7 +201,7 @@ public final class ClusterJoin {
         if (hasTwin(roster)) {
             throw new IOException(
                     "the data in " + config.data() + " is a copy: " + config.nodeName()
-                            + " runs already. Give this node another name and an empty data folder, or stop the other one for good");
+                            + " runs already. Give this node another name and an empty data directory, or stop the other one for good");
         }
     }
 
@@ -241,7 +241,7 @@ public final class ClusterJoin {
                                 .size()
                         <= size / 2) {
             pause(List.of("a majority must run without this node to rename it. A start as " + order.from()
-                    + " withdraws the order"));
+                    + " cancels the rename"));
         }
         Set<String> addresses = roster.without(order.from()).members().stream()
                 .map(MemberAddress::control)

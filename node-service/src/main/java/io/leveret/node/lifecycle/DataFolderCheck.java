@@ -181,7 +181,7 @@ public final class DataFolderCheck {
                 && (opinion.seen().compareTo(own) > 0 || (isServing && !opinion.isVoter()));
         if (isBehind) {
             LOG.warn(
-                    "{} has seen this node further on than its data folder is: the folder was set back to a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer folder had are missing: see docs/operating/recovery.md",
+                    "{} has seen a later state of this node than its data directory holds: the directory was restored from a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer directory had are missing: see docs/operating/recovery.md",
                     peer);
         }
         return isBehind;

@@ -98,7 +98,7 @@ public final class MemberStatus {
     private List<String> waitsFor(String state, String obstacle) {
         return switch (state) {
             case "stopped" -> List.of("start_app");
-            case "waiting" -> List.of("the data folder, which another process has");
+            case "waiting" -> List.of("the data directory, which another process has");
             case "stopping" -> List.of("other nodes to take over its queues");
             case "starting" -> List.of(toStart(obstacle));
             case "leaving" -> List.of(toLeave());

@@ -95,7 +95,7 @@ record NodeMetrics(LocalFigures figures, ConnectionRegistry clients, Journal jou
                         facts.memoryUsedBytes().getAsLong())
                 .gauge(
                         "rabbitmq_disk_space_available_bytes",
-                        "Free space for the data folder",
+                        "Free space for the data directory",
                         facts.diskFreeBytes().getAsLong())
                 .counter(
                         "rabbitmq_erlang_gc_runs_total",

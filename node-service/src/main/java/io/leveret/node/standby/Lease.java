@@ -141,7 +141,7 @@ public final class Lease implements WriteLease, AutoCloseable {
             LeaseFiles.write(file, record(true));
             checkDurable();
         } catch (IOException e) {
-            LOG.warn("the lease on the data folder was not renewed: {}", e.toString());
+            LOG.warn("the lease on the data directory was not renewed: {}", e.toString());
             return RETRY_NANOS;
         }
         renewals++;
@@ -180,7 +180,7 @@ public final class Lease implements WriteLease, AutoCloseable {
 
     /** Halts the process. Only tests go on after this. */
     private IOException lose(String why) {
-        IOException lost = new IOException("this process has lost its lease on the data folder: " + why);
+        IOException lost = new IOException("this process has lost its lease on the data directory: " + why);
         if (!isLost.getAndSet(true)) {
             faults.fatal("epoch " + epoch + " is over", lost);
         }

@@ -55,8 +55,9 @@ public final class Standby {
      */
     public Turn await(Runnable rehearsal) throws IOException, InterruptedException {
         if (!FileTree.isFolder(data)) {
-            throw new IOException("the data folder " + data + " does not exist. Make it on the shared storage, once, so"
-                    + " that storage which is not mounted is not taken for a new node");
+            throw new IOException(
+                    "the data directory " + data + " does not exist. Make it on the shared storage, once, so"
+                            + " that storage which is not mounted is not taken for a new node");
         }
         LeaseFiles files = new LeaseFiles(data);
         LeaseJudge judge =

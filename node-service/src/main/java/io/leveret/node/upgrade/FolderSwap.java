@@ -92,7 +92,7 @@ final class FolderSwap {
     private void mark() throws IOException {
         if (!FileTree.exists(fresh.resolve(IDENTITY))) {
             throw new IOException("the conversion of " + data + " was interrupted, and " + fresh + " is gone. Put"
-                    + " it back, or restore the data folder from a copy");
+                    + " it back, or restore the data directory from a copy");
         }
         for (Path each : List.of(fresh, work, data)) {
             AtomicFile.fsyncFolder(each);

@@ -158,7 +158,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         try (LoggedLines log = new LoggedLines()) {
             Future<?> restored = threads.submit(a.revived().process::startBroker);
             Future<?> maintained = threads.submit(c.process::startBroker);
-            log.await("c has seen this node further on than its data folder is");
+            log.await("c has seen a later state of this node");
             log.await("this node can join when a majority of the cluster runs without it");
             assertThat(restored).isNotDone();
             b.revived().process.startBroker();

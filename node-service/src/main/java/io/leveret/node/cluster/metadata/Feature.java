@@ -17,7 +17,7 @@ public enum Feature {
     NODE_RENAMING("Give a node another name"),
 
     /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not tell its peers how far it has come. */
-    DISK_RECOVERY("Recognise a data folder that was away or set back, and merge its messages"),
+    DISK_RECOVERY("Detect a data directory that was unmounted or restored, and merge its messages"),
     /** An older node counts internal queues when it applies a declaration under the limit max-queues. */
     INTERNAL_QUEUES("Do not count internal queues against max-queues"),
 

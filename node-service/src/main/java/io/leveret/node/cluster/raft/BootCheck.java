@@ -38,7 +38,7 @@ public final class BootCheck {
         throw new BootTooLowException(
                 isReturn
                         ? settings.node()
-                                + " has run since this data folder was last used: the folder was away, or is an old copy"
-                        : "this node has a new data folder and its clock is behind, so its boot number was too low");
+                                + " has run since this data directory was last used: it was unmounted, or is an old copy"
+                        : "this node has a new data directory and its clock is behind, so its boot number was too low");
     }
 }

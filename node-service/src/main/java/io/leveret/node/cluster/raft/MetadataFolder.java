@@ -119,7 +119,7 @@ public final class MetadataFolder {
         if (hasLog(settings.folder()) && !FileTree.isFolder(GroupFormation.groupFolder(settings, generation))) {
             throw new IOException(
                     "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
-                            + " node with the secret or cookie that it had before, or with an empty data folder");
+                            + " node with the secret or cookie that it had before, or with an empty data directory");
         }
     }
 }

@@ -42,7 +42,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
             });
             return new StoredMetadata(last, queues);
         } catch (IOException e) {
-            LOG.warn("the names of the queues in this data folder are not known: {}", e.getMessage());
+            LOG.warn("the names of the queues in this data directory are not known: {}", e.getMessage());
             return NONE;
         }
     }

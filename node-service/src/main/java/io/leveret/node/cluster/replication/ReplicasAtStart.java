@@ -44,7 +44,7 @@ record ReplicasAtStart(Set<Long> incomplete, Map<Long, Long> brought) {
             Retention.Verdict verdict = verdicts.get(each.generation());
             if (verdict == Retention.Verdict.MERGE) {
                 LOG.warn(
-                        "queue {} merges the {} messages that this data folder has of it",
+                        "queue {} merges the {} messages that this data directory has of it",
                         nameOf(each),
                         each.messages());
                 brought.put(each.incarnation(), each.generation());
@@ -55,8 +55,8 @@ record ReplicasAtStart(Set<Long> incomplete, Map<Long, Long> brought) {
                         retention.storeId(),
                         own,
                         isReturning
-                                ? "the cluster went on without this data folder, and cannot merge its copy of the queue"
-                                : "the metadata of the cluster does not know this data folder's copy of the queue");
+                                ? "the cluster went on without this data directory, and cannot merge its copy of the queue"
+                                : "the metadata of the cluster does not know this data directory's copy of the queue");
                 stored.drop(each.generation());
             } else if (verdict == Retention.Verdict.DELETE) {
                 stored.drop(each.generation());
