@@ -29,6 +29,7 @@ from pika.adapters.blocking_connection import BlockingChannel
 QUEUE = "ha.compare"
 ROUNDS = 3
 STEP_SECONDS = 2
+WARM_UP_SECONDS = 30
 REST_SECONDS = 120
 
 
@@ -79,9 +80,9 @@ def publish(channel: BlockingChannel, size: int = 1000) -> None:
     channel.basic_publish("", QUEUE, bytes(size), pika.BasicProperties(delivery_mode=2))
 
 
-def median_millis(step: Callable[[], object]) -> float:
+def median_millis(step: Callable[[], object], seconds: int = STEP_SECONDS) -> float:
     marks = [time.perf_counter()]
-    while marks[-1] - marks[0] < STEP_SECONDS:
+    while marks[-1] - marks[0] < seconds:
         step()
         marks.append(time.perf_counter())
     return 1000 * median(later - earlier for earlier, later in zip(marks, marks[1:]))
@@ -102,14 +103,14 @@ def short_connection(cluster: Cluster) -> float:
         return median_millis(step)
 
 
-def exclusive_queue(cluster: Cluster) -> float:
+def exclusive_queue(cluster: Cluster, seconds: int = STEP_SECONDS) -> float:
     def step() -> None:
         name = channel.queue_declare("", exclusive=True).method.queue
         channel.queue_bind(name, "amq.topic", name)
         channel.queue_delete(name)
 
     with cluster.channel() as channel:
-        return median_millis(step)
+        return median_millis(step, seconds)
 
 
 def new_queue(cluster: Cluster) -> float:
@@ -179,6 +180,10 @@ def main(clusters: list[Cluster]) -> None:
     measure("Connect, redeclare, publish, close", "ms", short_connection)
     measure("New queue: declare, confirm, delete", "ms", new_queue)
     measure("Declare a durable, unmirrored queue", "ms", declaration)
+    for cluster in clusters:
+        exclusive_queue(cluster, WARM_UP_SECONDS)
+    measure("Exclusive queue, warm", "ms", exclusive_queue)
+    measure("Declare a durable queue, warm", "ms", declaration)
     measure("CPU per message, warm", "µs", cpu_micros)
     measure("p99 latency at 5,000 messages/s", "ms", p99_millis, 2)
     time.sleep(REST_SECONDS)
