@@ -345,6 +345,7 @@ public final class ExchangeResource {
                 kind == Kind.QUEUE
                         ? vhost.bindQueue(destination, source, key, arguments, NOBODY)
                         : vhost.bindExchange(destination, source, key, arguments));
+        // Form encoding, as in RabbitMQ: a space becomes a plus.
         String location = URLEncoder.encode(destination, StandardCharsets.UTF_8) + "/"
                 + URLEncoder.encode(BindingView.propertiesKey(key, arguments), StandardCharsets.UTF_8)
                         .replace("%7E", "~");
