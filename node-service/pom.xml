@@ -9,8 +9,10 @@
   </parent>
   <artifactId>node-service</artifactId>
   <properties>
-    <!-- Three processes on two cores, because the tests with whole nodes mostly wait for time-outs. -->
-    <forkCount>3</forkCount>
+    <!-- Four processes on two cores, because the tests with whole nodes mostly wait for time-outs. -->
+    <forkCount>4</forkCount>
+    <!-- The same order on each machine. The many short classes of "broker" and "amqp" come last, so the processes end together. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <!-- No test runs long enough to repay C2. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
   </properties>

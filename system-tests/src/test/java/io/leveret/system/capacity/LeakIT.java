@@ -118,8 +118,9 @@ class LeakIT {
                 (end - afterDisconnects) / 1_000_000);
 
         // Timers keep closed consumers and publishers in memory until they fire, which takes a minute at most.
-        await().atMost(Duration.ofSeconds(90))
-                .pollInterval(Duration.ofSeconds(1))
+        // Each poll forces full collections on both nodes.
+        await().atMost(Duration.ofSeconds(120))
+                .pollInterval(Duration.ofSeconds(10))
                 .untilAsserted(() -> {
                     List<Held> after = held();
                     for (int i = 0; i < before.size(); i++) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,8 @@ public final class Programs {
 
     /** The jar for {@code bin/run-admin}. */
     static String admin(Path checkout) throws IOException {
+        // Nodes start next, and writing an archive uses only one core. If this fails, their own call reports it.
+        new Thread(new FutureTask<>(() -> node(checkout)), "prepare-node").start();
         return prepared(checkout, "admin-ui");
     }
 
