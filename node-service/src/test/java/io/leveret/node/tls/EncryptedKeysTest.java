@@ -17,6 +17,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.bouncycastle.openssl.jcajce.JcePEMEncryptorBuilder;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,14 +27,20 @@ class EncryptedKeysTest {
     private static final String PASSWORD = "green tea";
     private static final Provider PROVIDER = new BouncyCastleProvider();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"AES-256-CBC", "DES-EDE3-CBC", "1.2.840.113549.3.7", "2.16.840.1.101.3.4.1.42"})
-    void aKeyOpensWithItsPasswordOnly(String cipher, @TempDir Path folder) throws Exception {
-        X509Bundle own = new CertificateBuilder()
+    private static X509Bundle own;
+
+    @BeforeAll
+    static void makeKey() throws Exception {
+        own = new CertificateBuilder()
                 .subject("CN=localhost")
                 .rsa2048()
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AES-256-CBC", "DES-EDE3-CBC", "1.2.840.113549.3.7", "2.16.840.1.101.3.4.1.42"})
+    void aKeyOpensWithItsPasswordOnly(String cipher, @TempDir Path folder) throws Exception {
         Path both = Files.writeString(
                 folder.resolve("both.pem"),
                 own.getCertificatePEM() + encrypted(own.getKeyPair().getPrivate(), cipher));

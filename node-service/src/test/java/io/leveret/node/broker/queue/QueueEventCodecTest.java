@@ -15,6 +15,7 @@ import io.leveret.node.broker.queue.QueueEvent.Purged;
 import io.leveret.node.broker.queue.QueueEvent.Reason;
 import io.leveret.node.broker.queue.QueueEvent.Settled;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ class QueueEventCodecTest {
         Published e = (Published) expected;
         assertThat(a)
                 .usingRecursiveComparison()
+                .withEqualsForType(Arrays::equals, byte[].class)
                 .ignoringFields("message.origin")
                 .isEqualTo(e);
         assertThat(a.message().origin()).isEqualTo(e.origin());
