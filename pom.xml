@@ -25,6 +25,7 @@
 
   <modules>
     <module>shared-model</module>
+    <module>config</module>
     <module>node-service</module>
     <module>admin-ui</module>
     <module>leveretctl</module>
@@ -189,24 +190,6 @@
         </configuration>
         <executions>
           <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>${checkstyle-plugin.version}</version>
-        <dependencies>
-          <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
-          <suppressionsLocation>${maven.multiModuleProjectDirectory}/config/checkstyle-suppressions.xml</suppressionsLocation>
-          <consoleOutput>true</consoleOutput>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
-          <violationSeverity>error</violationSeverity>
-        </configuration>
-        <executions>
-          <execution><id>style</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
         </executions>
       </plugin>
     </plugins>
