@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
@@ -17,8 +18,8 @@ public final class HeapShrink {
     private static final Logger LOG = LoggerFactory.getLogger(HeapShrink.class);
     private static final String FREE_MAX = "MaxHeapFreeRatio";
     private static final String INTERVAL = "G1PeriodicGCInterval";
-    /** Two collections fit into a period. The second finds the regions that the first has emptied. */
-    private static final String MILLIS = "1500";
+    /** At least three collections fit into a period, because the first two only prepare the compaction. */
+    private static final String MILLIS = "1000";
 
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -40,12 +41,12 @@ public final class HeapShrink {
 
     private long step() {
         if (isShrinking) {
-
             options.setVMOption(INTERVAL, "0");
             options.setVMOption(FREE_MAX, usualFreeMax);
             trimNativeHeap();
         }
-        isShrinking = times.isTimeToShrink(system.getProcessCpuTime());
+        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        isShrinking = times.isTimeToShrink(system.getProcessCpuTime(), heap.getUsed() + heap.getCommitted());
         if (isShrinking) {
             options.setVMOption(
                     FREE_MAX, options.getVMOption("MinHeapFreeRatio").getValue());

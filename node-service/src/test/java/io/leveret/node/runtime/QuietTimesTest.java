@@ -11,13 +11,14 @@ class QuietTimesTest {
 
     private final QuietTimes times = new QuietTimes();
     private long cpuNanos;
+    private long heapBytes = 1000;
 
     /** The periods, counted from 1, after which the heap shrinks. */
     private List<Integer> shrinks(int periods, long cpuNanosEach) {
         List<Integer> found = new ArrayList<>();
         for (int period = 1; period <= periods; period++) {
             cpuNanos += cpuNanosEach;
-            if (times.isTimeToShrink(cpuNanos)) {
+            if (times.isTimeToShrink(cpuNanos, heapBytes)) {
                 found.add(period);
             }
         }
@@ -30,6 +31,19 @@ class QuietTimesTest {
         assertThat(shrinks(200, BUSY / 50)).containsExactly(6, 126);
         assertThat(shrinks(1, BUSY)).isEmpty();
         assertThat(shrinks(10, 0)).containsExactly(6);
+    }
+
+    @Test
+    void shrinkingGoesOnWhileItFreesMemory() {
+        assertThat(shrinks(6, 0)).containsExactly(6);
+        for (int period = 0; period < 5; period++) {
+            heapBytes -= 100;
+            assertThat(shrinks(1, BUSY)).containsExactly(1);
+        }
+        heapBytes -= 5;
+        assertThat(shrinks(2, BUSY)).isEmpty();
+        heapBytes -= 100;
+        assertThat(shrinks(100, 0)).isEmpty();
     }
 
     @Test
