@@ -43,7 +43,9 @@ final class AppendBuffer {
     AppendBuffer(JournalSettings settings) {
         fileBytes = settings.logFileBytes();
         chunkBytes = Math.min(CHUNK_BYTES, fileBytes / 4);
-        pooledMax = Math.max(4, settings.bufferBytesMax() / chunkBytes);
+        // The pool never shrinks, so it holds only the group that is being written and the next one.
+        long poolBytes = Math.min(settings.bufferBytesMax(), 2L * settings.groupBytesMax());
+        pooledMax = Math.max(4, (int) (poolBytes / chunkBytes));
     }
 
     /** Begins a new file. Called before the first append. */
@@ -113,7 +115,7 @@ final class AppendBuffer {
         return chunk;
     }
 
-    /** A congested journal uses the heap. Sockets need the memory outside of it, too. */
+    /** A journal that falls behind uses the heap. Sockets need the memory outside of it, too. */
     private Chunk pooledChunk() {
         Chunk chunk = pool.poll();
         if (chunk != null) {

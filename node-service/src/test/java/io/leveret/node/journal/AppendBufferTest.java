@@ -23,13 +23,13 @@ class AppendBufferTest {
     }
 
     @Test
-    void aDiskThatIsTooSlowTakesNoMemoryFromTheSockets() {
+    void aDiskThatIsTooSlowKeepsOnlyTwoGroupsOutsideTheHeap() {
         buffer.start(1, Journal.NOWHERE);
         for (int round = 0; round < 3; round++) {
             List<Chunk> chunks = append(20);
             assertThat(chunks).hasSizeGreaterThan(60);
             assertThat(chunks.stream().filter(each -> each.bytes.isDirect()).mapToLong(each -> each.bytes.capacity()))
-                    .hasSize(16);
+                    .hasSize(8);
         }
     }
 }
