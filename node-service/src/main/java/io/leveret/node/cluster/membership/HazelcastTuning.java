@@ -103,6 +103,8 @@ final class HazelcastTuning {
         set(config, ClusterProperty.PARTITION_OPERATION_THREAD_COUNT, 2);
         set(config, ClusterProperty.GENERIC_OPERATION_THREAD_COUNT, 2);
         set(config, ClusterProperty.IO_THREAD_COUNT, 1);
+        // There are no CRDTs, and the search for them every second would be a third of Hazelcast's idle CPU.
+        config.getCRDTReplicationConfig().setReplicationPeriodMillis(Integer.MAX_VALUE);
         config.getJetConfig().setEnabled(false);
         config.getMetricsConfig().setEnabled(false);
         config.getManagementCenterConfig()

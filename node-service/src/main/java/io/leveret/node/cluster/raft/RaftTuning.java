@@ -66,6 +66,8 @@ final class RaftTuning {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(first));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_SECONDS));
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_SECONDS));
+        // No call id is used twice. By default an idle node would keep the replies of its last busy minute.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(REQUEST_SECONDS));
         // By default the leader waits a millisecond between two entries, and 5 s before it calls a follower that was
         // away.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
