@@ -226,12 +226,12 @@
     <!-- The tiers of tests: docs/internals/testing.md. -->
     <profile>
       <id>ci</id>
-      <properties><excludedGroups>long</excludedGroups></properties>
+      <properties><excludedGroups>long</excludedGroups><admin.cds>true</admin.cds></properties>
       <modules><module>examples/spring-failover</module></modules>
     </profile>
     <profile>
       <id>all</id>
-      <properties><excludedGroups/></properties>
+      <properties><excludedGroups/><admin.cds>true</admin.cds></properties>
       <modules><module>examples/spring-failover</module></modules>
     </profile>
 

@@ -9,8 +9,6 @@
   </parent>
   <artifactId>admin-ui</artifactId>
   <properties>
-    <!-- Two test classes run at a time, each in a process of its own. -->
-    <forkCount>2</forkCount>
     <!-- Java's HTTP server, which stands for a node in tests, otherwise holds each answer back for 40 ms.
          The tests end before the optimising compiler would pay. -->
     <argLine>-Dsun.net.httpserver.nodelay=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>

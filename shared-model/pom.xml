@@ -8,6 +8,10 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>shared-model</artifactId>
+  <properties>
+    <!-- No test runs long enough to repay C2. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

@@ -40,6 +40,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <admin.cds>${admin.cds}</admin.cds>
             <hostile.stride>${hostile.stride}</hostile.stride>
             <leveret.home>${maven.multiModuleProjectDirectory}</leveret.home>
           </systemPropertyVariables>

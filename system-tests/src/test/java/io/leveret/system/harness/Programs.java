@@ -34,10 +34,12 @@ public final class Programs {
 
     private static String prepared(Path checkout, String module) throws IOException {
         Path packaged = packaged(checkout, module);
-        Path folder = packaged.resolveSibling("unpacked");
-        // An archive takes as long as ten starts save, and an earlier release does not start so often.
-        boolean hasArchive = checkout.equals(BrokerCluster.HOME);
-        String prepare = module.equals("admin-ui") ? "bin/prepare-admin" : "bin/prepare-node";
+        boolean isAdmin = module.equals("admin-ui");
+        // An archive takes as long as ten starts save. An earlier release does not start so often, and the admin only
+        // in the longer tiers.
+        boolean hasArchive = checkout.equals(BrokerCluster.HOME) && (!isAdmin || Boolean.getBoolean("admin.cds"));
+        String prepare = isAdmin ? "bin/prepare-admin" : "bin/prepare-node";
+        Path folder = packaged.resolveSibling(hasArchive ? "prepared" : "unpacked");
         Path jar = folder.resolve(module + ".jar");
         synchronized (LOCKS.computeIfAbsent(folder, key -> new Object())) {
             Path done = folder.resolve("done");
