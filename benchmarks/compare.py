@@ -45,9 +45,12 @@ class Cluster:
             sys.exit(f"{self.name}: expected three nodes from port {port}, found {len(self.pids)}")
         if not kind:
             policy = {"pattern": r"^ha\.", "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}
-            headers = {"Content-Type": "application/json", "Authorization": "Basic " + b64encode(b"guest:guest").decode()}
-            url = f"http://127.0.0.1:{self.port + 10000}/api/policies/%2f/compare"
-            urllib.request.urlopen(urllib.request.Request(url, json.dumps(policy).encode(), headers, method="PUT"))
+            self.request("PUT", "policies/%2f/compare", policy)
+
+    def request(self, method: str, path: str, body: object) -> None:
+        headers = {"Content-Type": "application/json", "Authorization": "Basic " + b64encode(b"guest:guest").decode()}
+        url = f"http://127.0.0.1:{self.port + 10000}/api/{path}"
+        urllib.request.urlopen(urllib.request.Request(url, json.dumps(body).encode(), headers, method=method))
 
     @contextmanager
     def channel(self, node: int = 0) -> Iterator[BlockingChannel]:
