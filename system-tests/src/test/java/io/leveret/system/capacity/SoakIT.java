@@ -76,8 +76,9 @@ class SoakIT {
     /** Waits, because timers keep deleted objects in memory until they fire, which takes a minute at most. */
     private static void awaitFlat(List<Footprint> before, String when) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(90))
-                .pollInterval(Duration.ofSeconds(1))
+                .atMost(Duration.ofSeconds(120))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(5))
                 .untilAsserted(() -> checkFlat(before, footprints(when)));
     }
 

@@ -37,6 +37,8 @@ final class BareMachine implements AutoCloseable {
         asRoot(BUSYBOX + " --install -s ../commands; rm ../commands/setsid; ln -sf " + BUSYBOX
                 + " ../commands; chown nobody .");
         asRoot("'" + System.getProperty("java.home") + "/bin/jlink' --output ../jre --add-modules " + JRE_MODULES);
+        // A vendor's JRE has this archive, without which each command starts slowly.
+        asRoot("../jre/bin/java -Xshare:dump");
         Files.createSymbolicLink(commands.resolve("java"), top.resolve("jre/bin/java"));
     }
 
