@@ -1,10 +1,11 @@
 package io.leveret.node.runtime;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
+import java.lang.management.ThreadMXBean;
+import java.util.Arrays;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ public final class HeapShrink {
     private static final String MILLIS = "1000";
 
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
     private final QuietTimes times = new QuietTimes();
     private final String usualFreeMax = options.getVMOption(FREE_MAX).getValue();
@@ -46,13 +47,20 @@ public final class HeapShrink {
             trimNativeHeap();
         }
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        isShrinking = times.isTimeToShrink(system.getProcessCpuTime(), heap.getUsed() + heap.getCommitted());
+        isShrinking = times.isTimeToShrink(new QuietTimes.Sample(cpuNanos(), heap.getUsed(), heap.getCommitted()));
         if (isShrinking) {
             options.setVMOption(
                     FREE_MAX, options.getVMOption("MinHeapFreeRatio").getValue());
             options.setVMOption(INTERVAL, MILLIS);
         }
         return QuietTimes.PERIOD.toNanos();
+    }
+
+    /** Leaves out the collector and the JIT compilers, which are no load. A thread that ends can hide the load of one period. */
+    private long cpuNanos() {
+        return Arrays.stream(threads.getAllThreadIds())
+                .map(threads::getThreadCpuTime)
+                .sum();
     }
 
     /** glibc keeps much of what the JIT compilers and large socket buffers have freed. */

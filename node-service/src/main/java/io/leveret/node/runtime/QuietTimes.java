@@ -8,43 +8,55 @@ import java.time.Duration;
  */
 final class QuietTimes {
     static final Duration PERIOD = Duration.ofSeconds(5);
-    static final int FIRST_PERIOD = 6;
-    static final int PERIODS_BETWEEN = 120;
+
+    private static final int PERIODS_AFTER_LOAD = 6;
+    private static final int PERIODS_BETWEEN = 120;
 
     /** A fifth of a core. */
     private static final long QUIET_CPU_NANOS = PERIOD.toNanos() / 5;
-    /** The collector needs CPU itself, which is no load. */
-    private static final int COLLECTING_PERIODS = 3;
 
     /** A period that frees less than this part of the heap is the last one. */
     private static final int PROGRESS_PART = 50;
 
-    private long lastCpuNanos;
-    private long lastHeapBytes;
-    private long quietPeriods;
+    private static final int GROWTH_PART = 10;
+    /** A light, steady load makes the heap grow after every shrink. */
+    private static final int REPEATS_MAX = 2;
 
-    /**
-     * Shrinking goes on while it makes progress, because G1 compacts a fragmented heap in ten or more collections.
-     *
-     * @param cpuNanos the CPU time of the process since its start
-     * @param heapBytes the used and the committed heap together: some collections lower the one, and some the other
-     */
-    boolean isTimeToShrink(long cpuNanos, long heapBytes) {
-        boolean goesOn = isShrinking() && heapBytes < lastHeapBytes - lastHeapBytes / PROGRESS_PART;
-        if (!goesOn) {
-            boolean isCollecting = quietPeriods >= FIRST_PERIOD && sinceShrink() < COLLECTING_PERIODS;
-            quietPeriods = isCollecting || cpuNanos - lastCpuNanos < QUIET_CPU_NANOS ? quietPeriods + 1 : 0;
+    /** @param cpuNanos a running total, without the collector's CPU time */
+    record Sample(long cpuNanos, long usedBytes, long committedBytes) {
+        /** Some collections lower the used heap, and some the committed heap. */
+        boolean isSmallerThan(Sample other) {
+            long before = other.usedBytes + other.committedBytes;
+            return usedBytes + committedBytes < before - before / PROGRESS_PART;
         }
-        lastCpuNanos = cpuNanos;
-        lastHeapBytes = heapBytes;
-        return isShrinking();
+
+        boolean hasGrownSince(Sample other) {
+            return committedBytes > other.committedBytes + other.committedBytes / GROWTH_PART;
+        }
     }
 
-    private boolean isShrinking() {
-        return quietPeriods >= FIRST_PERIOD && sinceShrink() == 0;
-    }
+    private Sample last = new Sample(0, 0, 0);
+    /** Zero while the heap shrinks. */
+    private int periodsToWait = PERIODS_AFTER_LOAD;
 
-    private long sinceShrink() {
-        return (quietPeriods - FIRST_PERIOD) % PERIODS_BETWEEN;
+    private int repeats;
+
+    /** Shrinking goes on while it makes progress, because G1 compacts a fragmented heap in ten or more collections. */
+    boolean isTimeToShrink(Sample now) {
+        if (now.cpuNanos - last.cpuNanos >= QUIET_CPU_NANOS) {
+            periodsToWait = PERIODS_AFTER_LOAD;
+            repeats = 0;
+        } else if (periodsToWait > 0) {
+            periodsToWait--;
+        } else if (!now.isSmallerThan(last)) {
+            periodsToWait = PERIODS_BETWEEN;
+        }
+        // G1 expands the heap when collections are frequent, so the last one of a shrink can undo it.
+        if (periodsToWait > PERIODS_AFTER_LOAD && now.hasGrownSince(last) && repeats < REPEATS_MAX) {
+            periodsToWait = PERIODS_AFTER_LOAD;
+            repeats++;
+        }
+        last = now;
+        return periodsToWait == 0;
     }
 }

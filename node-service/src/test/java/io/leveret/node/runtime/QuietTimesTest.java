@@ -18,7 +18,7 @@ class QuietTimesTest {
         List<Integer> found = new ArrayList<>();
         for (int period = 1; period <= periods; period++) {
             cpuNanos += cpuNanosEach;
-            if (times.isTimeToShrink(cpuNanos, heapBytes)) {
+            if (times.isTimeToShrink(new QuietTimes.Sample(cpuNanos, 100, heapBytes))) {
                 found.add(period);
             }
         }
@@ -28,7 +28,7 @@ class QuietTimesTest {
     @Test
     void theHeapShrinksAfterEachLoadAndRarelyWhileIdle() {
         assertThat(shrinks(200, BUSY)).isEmpty();
-        assertThat(shrinks(200, BUSY / 50)).containsExactly(6, 126);
+        assertThat(shrinks(200, BUSY / 50)).containsExactly(6, 127);
         assertThat(shrinks(1, BUSY)).isEmpty();
         assertThat(shrinks(10, 0)).containsExactly(6);
     }
@@ -38,18 +38,30 @@ class QuietTimesTest {
         assertThat(shrinks(6, 0)).containsExactly(6);
         for (int period = 0; period < 5; period++) {
             heapBytes -= 100;
-            assertThat(shrinks(1, BUSY)).containsExactly(1);
+            assertThat(shrinks(1, 0)).containsExactly(1);
         }
         heapBytes -= 5;
-        assertThat(shrinks(2, BUSY)).isEmpty();
+        assertThat(shrinks(1, 0)).isEmpty();
         heapBytes -= 100;
         assertThat(shrinks(100, 0)).isEmpty();
     }
 
     @Test
-    void aCollectionDoesNotCauseTheNextOne() {
+    void aShortLoadInterruptsAShrinkAndIsFollowedByAnother() {
         assertThat(shrinks(6, 0)).containsExactly(6);
+        heapBytes -= 100;
         assertThat(shrinks(2, BUSY)).isEmpty();
+        assertThat(shrinks(100, 0)).containsExactly(6);
+    }
+
+    @Test
+    void aHeapThatGrowsWithoutLoadShrinksAgainButNotEndlessly() {
+        assertThat(shrinks(6, 0)).containsExactly(6);
+        for (int repeat = 0; repeat < 2; repeat++) {
+            heapBytes *= 2;
+            assertThat(shrinks(20, 0)).containsExactly(7);
+        }
+        heapBytes *= 2;
         assertThat(shrinks(100, 0)).isEmpty();
     }
 }
