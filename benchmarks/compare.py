@@ -5,7 +5,7 @@ usage: benchmarks/compare.py PERFTEST_CLASS_PATH NAME=PORT[:quorum] ... > RESULT
 
 A cluster has AMQP on PORT to PORT+2 of the loopback address, the HTTP API on PORT+10000, and the user guest. Its queues are
 mirrored on all nodes, or are quorum queues. Start the clusters afresh, because the first scenario measures cold nodes.
-Needs Linux, ss, pika and PerfTest.
+Needs Linux, ss, pika, a JDK and PerfTest.
 """
 import csv
 import json
@@ -26,6 +26,7 @@ from uuid import uuid4
 import pika
 from pika.adapters.blocking_connection import BlockingChannel
 
+JAVA = ["java", "-Xmx768m", "-XX:+UseParallelGC", "-Dfile.encoding=UTF-8"]
 QUEUE = "ha.compare"
 ROUNDS = 3
 STEP_SECONDS = 2
@@ -33,14 +34,30 @@ WARM_UP_SECONDS = 30
 REST_SECONDS = 120
 
 
-class Cluster:
+class Processes:
+    """Those that listen on a range of ports."""
+
+    def __init__(self, first_port: int, last_port: int) -> None:
+        ports = f"sport >= :{first_port} and sport <= :{last_port}"
+        self.pids = set(re.findall(r"pid=(\d+)", subprocess.check_output(["ss", "-Hltnp", ports], text=True)))
+
+    def cpu_seconds(self) -> float:
+        stats = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in self.pids]
+        return sum(int(each[11]) + int(each[12]) for each in stats) / os.sysconf("SC_CLK_TCK")
+
+    def resident_mib(self) -> float:
+        """Of the largest process."""
+        pages = max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
+        return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
+
+
+class Cluster(Processes):
     def __init__(self, text: str) -> None:
         self.name, address = text.split("=")
         port, _, kind = address.partition(":")
         self.port = int(port)
         self.arguments = {"x-queue-type": kind} if kind else {}
-        ports = f"sport >= :{self.port} and sport <= :{self.port + 2}"
-        self.pids = set(re.findall(r"pid=(\d+)", subprocess.check_output(["ss", "-Hltnp", ports], text=True)))
+        super().__init__(self.port, self.port + 2)
         if len(self.pids) != 3:
             sys.exit(f"{self.name}: expected three nodes from port {port}, found {len(self.pids)}")
         if not kind:
@@ -68,15 +85,6 @@ class Cluster:
             self.declare(channel)
             yield channel
             channel.queue_delete(QUEUE)
-
-    def cpu_seconds(self) -> float:
-        stats = [Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split() for pid in self.pids]
-        return sum(int(each[11]) + int(each[12]) for each in stats) / os.sysconf("SC_CLK_TCK")
-
-    def resident_mib(self) -> float:
-        """Of the largest node."""
-        pages = max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
-        return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
 
 
 def publish(channel: BlockingChannel, size: int = 1000) -> None:
@@ -140,11 +148,11 @@ def declaration(cluster: Cluster) -> float:
     return millis
 
 
-def stream(cluster: Cluster, seconds: int, *publishing: str) -> list[dict[str, str]]:
+def stream(cluster: Cluster, seconds: int) -> list[dict[str, str]]:
     """Runs a publisher at the leader and a consumer on another node. Returns the consumer's figures for each second."""
     def start(node: int, *options: str) -> subprocess.Popen[bytes]:
         return subprocess.Popen(
-            ["java", "-Xmx768m", "-XX:+UseParallelGC", "-Dfile.encoding=UTF-8", "-cp", sys.argv[1], "com.rabbitmq.perf.PerfTest",
+            [*JAVA, "-cp", sys.argv[1], "com.rabbitmq.perf.PerfTest",
              "--uri", f"amqp://127.0.0.1:{cluster.port + node}", "--predeclared", "--queue", QUEUE, "--routing-key", QUEUE,
              "--time", str(seconds), "--size", "1000", "--flag", "persistent", *options],
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -152,7 +160,7 @@ def stream(cluster: Cluster, seconds: int, *publishing: str) -> list[dict[str, s
     with cluster.queue(), tempfile.TemporaryDirectory() as folder:
         figures = Path(folder, "figures.csv")
         for each in [start(1, "-x", "0", "-y", "1", "-q", "200", "-A", "50", "-o", str(figures)),
-                     start(0, "-x", "1", "-y", "0", "-c", "1000", *publishing)]:
+                     start(0, "-x", "1", "-y", "0", "-c", "1000")]:
             if each.wait():
                 sys.exit(f"{cluster.name}: PerfTest failed: {each.args!r}")
         return list(csv.DictReader(figures.read_text().splitlines()))
@@ -164,16 +172,23 @@ def cpu_micros(cluster: Cluster) -> float:
     return 1e6 * (cluster.cpu_seconds() - before) / received
 
 
-def p99_millis(cluster: Cluster) -> float:
-    """The median of the seconds, once the clients have started."""
-    return median(float(each["99th p. consumer latency (µs)"]) for each in stream(cluster, 10, "--rate", "5000")[3:]) / 1000
+def latency_millis(cluster: Cluster) -> dict[str, float]:
+    """The client has only the C1 compiler, so that its own JIT is done after the warm-up."""
+    with cluster.queue():
+        figures = subprocess.check_output(
+            [*JAVA, "-XX:TieredStopAtLevel=1", "-cp", sys.argv[1], str(Path(__file__).with_name("Latency.java")),
+             QUEUE, str(cluster.port), str(cluster.port + 1)], text=True).splitlines()[-1]  # its log comes first
+    return dict(zip(["p99", "p99.9"], map(float, figures.split()), strict=True))
+
+
+def report(scenario: str, unit: str, cluster: Cluster, figure: float) -> None:
+    print(scenario, unit, cluster.name, f"{figure:.3f}", sep="\t", flush=True)
 
 
 def main(clusters: list[Cluster]) -> None:
     def measure(scenario: str, unit: str, figure: Callable[[Cluster], float], rounds: int = ROUNDS) -> None:
-        for _ in range(rounds):
-            for each in clusters:
-                print(scenario, unit, each.name, f"{figure(each):.3f}", sep="\t", flush=True)
+        for each in clusters * rounds:
+            report(scenario, unit, each, figure(each))
 
     measure("Resident memory of a node, idle", "MiB", Cluster.resident_mib, 1)
     measure("CPU per message, first 10 s", "µs", cpu_micros, 1)
@@ -188,7 +203,9 @@ def main(clusters: list[Cluster]) -> None:
     measure("Exclusive queue, warm", "ms", exclusive_queue)
     measure("Declare a durable queue, warm", "ms", declaration)
     measure("CPU per message, warm", "µs", cpu_micros)
-    measure("p99 latency at 5,000 messages/s", "ms", p99_millis, 2)
+    for cluster in clusters * ROUNDS:
+        for percentile, millis in latency_millis(cluster).items():
+            report(f"{percentile} latency at 5,000 messages/s", "ms", cluster, millis)
     time.sleep(REST_SECONDS)
     measure("Resident memory, 2 minutes after load", "MiB", Cluster.resident_mib, 1)
 

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """Declares 10,000 mirrored queues with five messages each, and prints for each following minute what an idle node costs.
+First it prints what the admin has used since its start.
 
 usage: benchmarks/idle.py PORT
 
@@ -10,7 +11,7 @@ import time
 
 import pika
 
-from compare import Cluster
+from compare import Cluster, Processes
 
 QUEUES = 10_000
 MESSAGES = 5
@@ -18,6 +19,8 @@ MINUTES = 4
 
 
 def main(cluster: Cluster) -> None:
+    admin = Processes(cluster.port + 10000, cluster.port + 10000)
+    print(f"admin: {admin.cpu_seconds():.1f} s of CPU, {admin.resident_mib():.0f} MiB resident", flush=True)
     names = [f"ha.idle.{number}" for number in range(QUEUES)]
     cluster.request("POST", "definitions/%2f", {
         "queues": [{"name": each, "durable": True, "auto_delete": False, "arguments": {}} for each in names],

@@ -24,7 +24,7 @@
           <suppressionsLocation>${project.basedir}/checkstyle-suppressions.xml</suppressionsLocation>
           <consoleOutput>true</consoleOutput>
           <sourceDirectories><sourceDirectory>${maven.multiModuleProjectDirectory}</sourceDirectory></sourceDirectories>
-          <includes>*/src/*/java/**/*.java,*/src/*/resources/**/*.properties</includes>
+          <includes>*/src/*/java/**/*.java,benchmarks/*.java,*/src/*/resources/**/*.properties</includes>
           <violationSeverity>error</violationSeverity>
         </configuration>
         <executions>
