@@ -18,7 +18,8 @@ final class QuietTimes {
     /** A period that frees less than this part of the heap is the last one. */
     private static final int PROGRESS_PART = 50;
 
-    private static final int GROWTH_PART = 10;
+    /** With many queues, statistics alone make an idle heap grow by up to this part. */
+    private static final int GROWTH_PART = 4;
     /** A light, steady load makes the heap grow after every shrink. */
     private static final int REPEATS_MAX = 2;
 

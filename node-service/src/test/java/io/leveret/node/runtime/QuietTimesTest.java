@@ -57,11 +57,13 @@ class QuietTimesTest {
     @Test
     void aHeapThatGrowsWithoutLoadShrinksAgainButNotEndlessly() {
         assertThat(shrinks(6, 0)).containsExactly(6);
+        heapBytes += heapBytes / 5;
+        assertThat(shrinks(20, 0)).isEmpty();
         for (int repeat = 0; repeat < 2; repeat++) {
             heapBytes *= 2;
             assertThat(shrinks(20, 0)).containsExactly(7);
         }
         heapBytes *= 2;
-        assertThat(shrinks(100, 0)).isEmpty();
+        assertThat(shrinks(50, 0)).isEmpty();
     }
 }
