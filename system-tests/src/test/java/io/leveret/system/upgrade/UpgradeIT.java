@@ -18,12 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a cluster from the last release to this checkout, node by node and under load. */
+/** Upgrades a cluster from an earlier release to this checkout, node by node and under load. */
 @Tag("ci")
 @Tag("upgrade")
 @Order(Schedule.EARLY)
@@ -38,12 +37,13 @@ class UpgradeIT {
     /** Queues that nobody reads before the end. */
     private final List<String> kept = new ArrayList<>();
 
+    private String formerVersion;
     private Path former;
     private Cluster cluster;
 
-    @BeforeEach
-    void startTheLastRelease() throws Exception {
-        former = Release.last().build();
+    private void start(Release release) throws Exception {
+        formerVersion = release.version();
+        former = release.build();
         cluster = Cluster.startFrom(former, "upgrade", NODES);
         cluster.policy("all", "^all", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         for (int node = 1; node <= NODES; node++) {
@@ -61,10 +61,22 @@ class UpgradeIT {
     }
 
     @Test
-    void nodesGoForthAndBackUnderLoadAndNothingIsLost() throws Exception {
+    void fromTheLastRelease() throws Exception {
+        start(Release.last());
+        goForthAndBackUnderLoad(List.of());
+    }
+
+    @Test
+    void fromFormatTwo() throws Exception {
+        start(Release.of("0.3.0"));
+        goForthAndBackUnderLoad(List.of("bcc_keys", "disk_recovery", "internal_queues", "passive_clusters"));
+    }
+
+    /** @param newFlags the feature flags that the earlier release lacks */
+    private void goForthAndBackUnderLoad(List<String> newFlags) throws Exception {
         StoredState state = StoredState.in(cluster);
         Answers answers = new Answers(cluster);
-        BrokersOwnState own = new BrokersOwnState(cluster);
+        BrokersOwnState own = new BrokersOwnState(cluster, newFlags.contains("internal_queues"));
         List<String> formerFlags = flags(former, 1, "enabled");
         assertThat(formerFlags).contains("queue_backup");
         long start = System.nanoTime();
@@ -77,7 +89,7 @@ class UpgradeIT {
             startAs(PRESENT, 2);
             // The load would make each start of the admin several times as long.
             load.stopPublishing();
-            expectMixed(formerFlags);
+            expectMixed(formerFlags, newFlags);
             load.resumePublishing();
             awaitLoad();
             // The way back is open while an old node keeps the new flags off.
@@ -163,14 +175,14 @@ class UpgradeIT {
     }
 
     /** Only node 3 is old. Tools of each release ask a node of the other. */
-    private void expectMixed(List<String> formerFlags) throws Exception {
+    private void expectMixed(List<String> formerFlags, List<String> newFlags) throws Exception {
         String status = ctl(PRESENT, 1, "cluster_status");
         System.out.println(status);
-        assertThat(status).contains("raft: leader", "version: " + Release.last().version());
+        assertThat(status).contains("raft: leader", "version: " + formerVersion);
         assertThat(flags(PRESENT, 1, "enabled")).containsAll(formerFlags);
         assertThat(flags(PRESENT, 1, "disabled"))
-                .containsExactlyInAnyOrder("bcc_keys", "disk_recovery", "internal_queues", "passive_clusters");
-        for (String flag : flags(PRESENT, 1, "disabled")) {
+                .containsExactlyInAnyOrderElementsOf(newFlags);
+        for (String flag : newFlags) {
             assertThat(cluster.ctl(1, "enable_feature_flag", flag).err())
                     .contains(Cluster.name(3))
                     .doesNotContain(Cluster.name(2));
