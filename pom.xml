@@ -24,6 +24,7 @@
   </licenses>
 
   <modules>
+    <module>test-support</module>
     <module>shared-model</module>
     <module>config</module>
     <module>node-service</module>
@@ -87,6 +88,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.leveret</groupId><artifactId>shared-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.leveret</groupId><artifactId>test-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.hazelcast</groupId><artifactId>hazelcast</artifactId><version>${hazelcast.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>

@@ -25,8 +25,8 @@ class DocumentationTest {
     /** Java names a variable in a string. Scripts and YAML write {@code $NAME} or {@code ${NAME}}. */
     private static final Pattern READ = Pattern.compile("\"(LEVERET_\\w+)\"|\\$\\{?(LEVERET_\\w+)");
 
-    private static final List<String> MODULES =
-            List.of("shared-model", "node-service", "admin-ui", "leveretctl", "leveret-junit", "system-tests");
+    private static final List<String> MODULES = List.of(
+            "shared-model", "node-service", "admin-ui", "leveretctl", "leveret-junit", "test-support", "system-tests");
     private static final List<String> FOR_ENGINEERS =
             List.of("ARCHITECTURE.md", "BENCHMARKS.md", "CONTRIBUTING.md", "DECISIONS.md", "docs/internals");
 

@@ -19,6 +19,7 @@ import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAside;
+import io.leveret.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

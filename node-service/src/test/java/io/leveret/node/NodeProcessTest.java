@@ -12,6 +12,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.upgrade.DataUpgrade;
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -12,6 +12,7 @@ import com.rabbitmq.client.GetResponse;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.testing.FreePorts;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -16,6 +16,7 @@ import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.FreePorts;
 import io.leveret.node.cluster.membership.Member;
 import io.leveret.node.cluster.membership.Membership;
 import io.leveret.node.cluster.membership.MembershipListener;
@@ -15,6 +14,7 @@ import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Map;

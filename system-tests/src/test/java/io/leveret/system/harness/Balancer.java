@@ -1,5 +1,6 @@
 package io.leveret.system.harness;
 
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -25,7 +26,7 @@ public final class Balancer implements AutoCloseable {
     }
 
     public static Balancer before(Cluster cluster, Path configuration) throws IOException {
-        int port = FreePorts.find(1)[0];
+        int port = FreePorts.choose(1).get(0);
         Map<String, String> environment = new HashMap<>();
         environment.put("BALANCER", String.valueOf(port));
         for (int node = 1; node <= 3; node++) {
@@ -36,7 +37,7 @@ public final class Balancer implements AutoCloseable {
 
     /** The proxy of the manual in front of the admin. @param certificate a PEM file with its key */
     public static Balancer beforeAdmin(Cluster cluster, Path certificate) throws IOException {
-        int port = FreePorts.find(1)[0];
+        int port = FreePorts.choose(1).get(0);
         return start(
                 cluster,
                 BrokerCluster.HOME.resolve("deploy/haproxy/management.cfg"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import io.leveret.model.PercentEncoding;
+import io.leveret.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -65,15 +66,21 @@ public final class Cluster extends BrokerCluster {
         this.settings = settings;
         this.lab = lab;
         this.secret = Files.writeString(folder().resolve("secret"), secret());
-        int[] ports = FreePorts.find(count * 7 + 1);
+        List<Integer> ports = FreePorts.choose(count * 7 + 1);
         for (int i = 0; i < count; i++) {
             int at = i * 7;
             String wanted = i == 0 ? settings.get(FIRST_AMQP_PORT) : null;
-            int amqp = wanted == null ? ports[at] : Integer.parseInt(wanted);
+            int amqp = wanted == null ? ports.get(at) : Integer.parseInt(wanted);
             nodes.add(new Ports(
-                    amqp, ports[at + 1], ports[at + 2], ports[at + 3], ports[at + 4], ports[at + 5], ports[at + 6]));
+                    amqp,
+                    ports.get(at + 1),
+                    ports.get(at + 2),
+                    ports.get(at + 3),
+                    ports.get(at + 4),
+                    ports.get(at + 5),
+                    ports.get(at + 6)));
         }
-        this.adminPort = ports[count * 7];
+        this.adminPort = ports.get(count * 7);
         this.founders = count;
     }
 
@@ -339,15 +346,16 @@ public final class Cluster extends BrokerCluster {
 
     /** Runs a node process that must stop without being asked, and returns its output. */
     public Output runNode(Map<String, String> wrong) throws Exception {
-        int[] ports = FreePorts.find(5);
+        List<Integer> ports = FreePorts.choose(5);
         Map<String, String> environment = new HashMap<>();
         environment.put("LEVERET_NODE_NAME", name(1));
         environment.put(
                 "LEVERET_DATA", Files.createTempDirectory(folder(), "extra").toString());
         environment.put(
                 "LEVERET_INITIAL_MEMBERS",
-                name(1) + "=" + LOOPBACK + ":" + ports[0] + ":" + ports[1] + ":" + ports[2] + ":" + ports[3]);
-        environment.put("LEVERET_AMQP_PORT", String.valueOf(ports[4]));
+                name(1) + "=" + LOOPBACK + ":" + ports.get(0) + ":" + ports.get(1) + ":" + ports.get(2) + ":"
+                        + ports.get(3));
+        environment.put("LEVERET_AMQP_PORT", String.valueOf(ports.get(4)));
         environment.put("LEVERET_METRICS_PORT", "none");
         environment.put("LEVERET_JAR", Programs.node(HOME));
         environment.putAll(wrong);

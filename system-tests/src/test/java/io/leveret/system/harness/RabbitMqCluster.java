@@ -1,6 +1,7 @@
 package io.leveret.system.harness;
 
 import com.rabbitmq.client.Connection;
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,9 +60,10 @@ public final class RabbitMqCluster extends BrokerCluster {
     /** @param settings lines for rabbitmq.conf, in which AMQPS_PORT and HTTPS_PORT stand for free ports of each node */
     public static RabbitMqCluster startHere(int count, String settings) throws IOException, InterruptedException {
         List<Ports> ports = new ArrayList<>();
-        int[] free = FreePorts.find(1 + 5 * count);
-        for (int at = 1; at < free.length; at += 5) {
-            ports.add(new Ports(free[at], free[at + 1], free[0], free[at + 2], free[at + 3], free[at + 4]));
+        List<Integer> free = FreePorts.choose(1 + 5 * count);
+        for (int at = 1; at < free.size(); at += 5) {
+            ports.add(new Ports(
+                    free.get(at), free.get(at + 1), free.get(0), free.get(at + 2), free.get(at + 3), free.get(at + 4)));
         }
         return start(new RabbitMqCluster(null, ports, settings));
     }

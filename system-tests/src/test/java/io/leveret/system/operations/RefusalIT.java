@@ -3,8 +3,8 @@ package io.leveret.system.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
-import io.leveret.system.harness.FreePorts;
 import io.leveret.system.harness.OnSharedCluster;
+import io.leveret.testing.FreePorts;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,15 +50,16 @@ class RefusalIT {
     @ParameterizedTest
     @CsvSource({"0, port for peers", "2, Raft port", "3, control port", "4, AMQP port"})
     void theErrorNamesAPortInUse(int index, String name) throws Exception {
-        int[] ports = FreePorts.find(5);
-        try (ServerSocket taken = new ServerSocket(ports[index])) {
+        List<Integer> ports = FreePorts.choose(5);
+        try (ServerSocket taken = new ServerSocket(ports.get(index))) {
             Cluster.Output refused = cluster.runNode(Map.of(
                     "LEVERET_INITIAL_MEMBERS",
-                    "rabbit1@localhost=127.0.0.1:%d:%d:%d:%d".formatted(ports[0], ports[1], ports[2], ports[3]),
+                    "rabbit1@localhost=127.0.0.1:%d:%d:%d:%d"
+                            .formatted(ports.get(0), ports.get(1), ports.get(2), ports.get(3)),
                     "LEVERET_NODE_NAME",
                     "rabbit1@localhost",
                     "LEVERET_AMQP_PORT",
-                    String.valueOf(ports[4])));
+                    String.valueOf(ports.get(4))));
 
             assertThat(refused.code()).isNotZero();
             assertThat(refused.out())

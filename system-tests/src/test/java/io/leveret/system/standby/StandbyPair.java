@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
-import io.leveret.system.harness.FreePorts;
 import io.leveret.system.harness.Preload;
 import io.leveret.system.harness.Programs;
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -26,7 +26,7 @@ final class StandbyPair extends BrokerCluster {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String LEASE = "lease-";
 
-    private final int[] ports = FreePorts.find(PROCESSES * PORTS);
+    private final List<Integer> ports = FreePorts.choose(PROCESSES * PORTS);
     private final Path hangingDisk;
 
     StandbyPair() throws IOException, InterruptedException {
@@ -36,7 +36,7 @@ final class StandbyPair extends BrokerCluster {
     }
 
     private int port(int process, int which) {
-        return ports[(process - 1) * PORTS + which];
+        return ports.get((process - 1) * PORTS + which);
     }
 
     @Override

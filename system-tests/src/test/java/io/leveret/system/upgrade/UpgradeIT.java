@@ -180,8 +180,7 @@ class UpgradeIT {
         System.out.println(status);
         assertThat(status).contains("raft: leader", "version: " + formerVersion);
         assertThat(flags(PRESENT, 1, "enabled")).containsAll(formerFlags);
-        assertThat(flags(PRESENT, 1, "disabled"))
-                .containsExactlyInAnyOrderElementsOf(newFlags);
+        assertThat(flags(PRESENT, 1, "disabled")).containsExactlyInAnyOrderElementsOf(newFlags);
         for (String flag : newFlags) {
             assertThat(cluster.ctl(1, "enable_feature_flag", flag).err())
                     .contains(Cluster.name(3))

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.FreePorts;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.testing.FreePorts;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

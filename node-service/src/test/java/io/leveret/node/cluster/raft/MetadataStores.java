@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.VhostDefinition;
-import io.leveret.node.FreePorts;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
-import io.leveret.node.FreePorts;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

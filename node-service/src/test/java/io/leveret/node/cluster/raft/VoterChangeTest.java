@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import io.leveret.node.FreePorts;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
+import io.leveret.testing.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
