@@ -13,6 +13,7 @@ import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.NodeNumbers;
 import io.leveret.node.cluster.replication.core.OriginMessage;
@@ -94,13 +95,19 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     @Override
     public CompletionStage<?> ready(QueueName name) {
         ClusterQueue queue = queues.get(name);
-        if (queue == null || context.self().equals(queue.route().lead().node())) {
+        if (queue == null || isLedHere(queue)) {
             return CompletableFuture.completedFuture(null);
         }
-        // The leader may apply the metadata later than this node.
+        // The leader may apply the metadata later than this thread, and a get would overtake a publish that waits for
+        // it.
         return questions
                 .ask(queue.route(), new QueueQuestion.Counts(), READY_NANOS_MAX)
                 .handle((counts, failure) -> null);
+    }
+
+    private boolean isLedHere(ClusterQueue queue) {
+        LocalReplica replica = context.replicas.replica(queue.route().incarnation());
+        return replica != null && replica.isLeading();
     }
 
     private void changed(ClusterDelta delta, ClusterImage image) {

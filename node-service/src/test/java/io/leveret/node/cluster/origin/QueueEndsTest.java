@@ -256,4 +256,26 @@ class QueueEndsTest {
             assertThat(left.get(60, TimeUnit.SECONDS)).isZero();
         }
     }
+
+    @Test
+    void aNewQueueIsNotReadyBeforeItsLocalReplicaLeads() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(folder, "a")) {
+            // The first loop opens replicas.
+            CompletableFuture<Void> busy = new CompletableFuture<>();
+            cluster.node("a").loop(0).execute(busy::join);
+            CompletableFuture<?> ready;
+            try {
+                cluster.declare("q", "a");
+                ready = cluster.node("a")
+                        .directory
+                        .ready(cluster.node("a").queue("q").name())
+                        .toCompletableFuture();
+                assertThat(ready).isNotDone();
+            } finally {
+                busy.complete(null);
+            }
+            ready.get(60, TimeUnit.SECONDS);
+            assertThat(cluster.node("a").replicas.led()).hasSize(1);
+        }
+    }
 }
