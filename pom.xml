@@ -81,8 +81,8 @@
     <!-- Last one that runs on Maven 3.8. -->
     <license-plugin.version>2.7.1</license-plugin.version>
     <jacoco.version>0.8.13</jacoco.version>
-    <!-- The JUnit tags that Surefire and Failsafe leave out. The profiles "ci" and "all" add them. -->
-    <excludedGroups>ci,long</excludedGroups>
+    <!-- Which tests run: see test-plan.txt in test-support. -->
+    <tier>short</tier>
   </properties>
 
   <dependencyManagement>
@@ -114,6 +114,11 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><systemPropertyVariables><tier>${tier}</tier></systemPropertyVariables></configuration>
+      </plugin>
       <plugin>
         <!-- Scripts find the jars by a pattern, so those of another version must not stay beside them. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -228,12 +233,15 @@
     <!-- The tiers of tests: docs/internals/testing.md. -->
     <profile>
       <id>ci</id>
-      <properties><excludedGroups>long</excludedGroups><admin.cds>true</admin.cds></properties>
+      <properties><tier>ci</tier></properties>
+    </profile>
+    <profile>
+      <id>example</id>
       <modules><module>examples/spring-failover</module></modules>
     </profile>
     <profile>
       <id>all</id>
-      <properties><excludedGroups/><admin.cds>true</admin.cds></properties>
+      <properties><tier>all</tier><admin.cds>true</admin.cds></properties>
       <modules><module>examples/spring-failover</module></modules>
     </profile>
 
@@ -241,13 +249,13 @@
     <profile>
       <id>by-tag</id>
       <activation><property><name>groups</name></property></activation>
-      <properties><excludedGroups/></properties>
+      <properties><tier>all</tier></properties>
     </profile>
     <profile>
       <id>by-test-name</id>
       <activation><property><name>test</name></property></activation>
       <properties>
-        <excludedGroups/>
+        <tier>all</tier>
         <it.test>none</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
@@ -256,7 +264,7 @@
       <id>by-system-test-name</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
-        <excludedGroups/>
+        <tier>all</tier>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
@@ -264,16 +272,16 @@
     </profile>
 
     <!-- Aliases of -Dgroups=TAG. -->
-    <profile><id>applications</id><properties><groups>applications</groups><excludedGroups/></properties></profile>
-    <profile><id>containers</id><properties><groups>containers</groups><excludedGroups/></properties></profile>
-    <profile><id>faults</id><properties><groups>faults</groups><excludedGroups/></properties></profile>
-    <profile><id>gallery</id><properties><groups>gallery</groups><excludedGroups/></properties></profile>
-    <profile><id>incident</id><properties><groups>incident</groups><excludedGroups/></properties></profile>
-    <profile><id>members</id><properties><groups>members</groups><excludedGroups/></properties></profile>
-    <profile><id>operator</id><properties><groups>operator</groups><excludedGroups/></properties></profile>
-    <profile><id>scripts</id><properties><groups>scripts</groups><excludedGroups/></properties></profile>
-    <profile><id>suites</id><properties><groups>suites</groups><excludedGroups/></properties></profile>
-    <profile><id>tools</id><properties><groups>tools</groups><excludedGroups/><hostile.stride>1</hostile.stride></properties></profile>
-    <profile><id>upgrade</id><properties><groups>upgrade</groups><excludedGroups/></properties></profile>
+    <profile><id>applications</id><properties><groups>applications</groups><tier>all</tier></properties></profile>
+    <profile><id>containers</id><properties><groups>containers</groups><tier>all</tier></properties></profile>
+    <profile><id>faults</id><properties><groups>faults</groups><tier>all</tier></properties></profile>
+    <profile><id>gallery</id><properties><groups>gallery</groups><tier>all</tier></properties></profile>
+    <profile><id>incident</id><properties><groups>incident</groups><tier>all</tier></properties></profile>
+    <profile><id>members</id><properties><groups>members</groups><tier>all</tier></properties></profile>
+    <profile><id>operator</id><properties><groups>operator</groups><tier>all</tier></properties></profile>
+    <profile><id>scripts</id><properties><groups>scripts</groups><tier>all</tier></properties></profile>
+    <profile><id>suites</id><properties><groups>suites</groups><tier>all</tier></properties></profile>
+    <profile><id>tools</id><properties><groups>tools</groups><tier>all</tier><hostile.stride>1</hostile.stride></properties></profile>
+    <profile><id>upgrade</id><properties><groups>upgrade</groups><tier>all</tier></properties></profile>
   </profiles>
 </project>

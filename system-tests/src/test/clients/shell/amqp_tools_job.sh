@@ -42,7 +42,7 @@ for queue in "$shared" "$own"; do
 done
 echo "confirmed 119"
 for queue in "$shared" "$own"; do
-  consume "$far" "$queue" $([ "$queue" = "$own" ] && echo 120 || echo 119) | sort -u >"$taken/$queue"
+  consume "$far" "$queue" "$([ "$queue" = "$own" ] && echo 120 || echo 119)" | sort -u >"$taken/$queue"
   echo "received $queue $(wc -l <"$taken/$queue") missing $(seq 2 120 | sort | comm -23 - "$taken/$queue" | wc -l)"
   amqp-delete-queue -u "$far" -q "$queue" >/dev/null
 done

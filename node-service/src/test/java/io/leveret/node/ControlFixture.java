@@ -81,6 +81,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     /** @param environment further settings */
     public ControlFixture(Path folder, Map<String, String> environment) throws Exception {
+        LoggedErrors.watch();
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(Map.of("LEVERET_SECRET", SECRET, "LEVERET_DATA", folder.toString(), "LEVERET_BIND", "127.0.0.1"));
         NodeConfig config = NodeConfig.fromEnvironment(all);

@@ -32,14 +32,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three whole brokers in one process. The disk of the one that leads everything does not answer for a while. */
 @Timeout(120)
-@Tag("ci")
 class HangingDiskTest {
     private static final int NODES = 3;
     private static final int PORTS = 5;
@@ -50,6 +49,11 @@ class HangingDiskTest {
 
     private final List<Broker> brokers = new ArrayList<>();
     private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
+
+    @BeforeEach
+    void watchErrors() {
+        LoggedErrors.watch();
+    }
 
     @AfterEach
     void closeAll() {

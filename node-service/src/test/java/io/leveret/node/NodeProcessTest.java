@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,11 @@ class NodeProcessTest {
 
     private static NodeConfig standby(Path data) {
         return alone(data, Map.of("LEVERET_STANDBY", "true", "LEVERET_STANDBY_LEASE_SECONDS", "60"));
+    }
+
+    @BeforeEach
+    void watchErrors() {
+        LoggedErrors.watch();
     }
 
     @Test

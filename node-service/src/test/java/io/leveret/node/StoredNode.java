@@ -41,6 +41,7 @@ public final class StoredNode {
 
     /** Has the name and the secret of the files {@code golden/format-1-*.zip}. */
     public StoredNode(Path data) {
+        LoggedErrors.watch();
         this.data = data;
         settings.put("LEVERET_DATA", data.toString());
         settings.put("LEVERET_SECRET", "a secret for these scripts");

@@ -29,7 +29,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Maintenance and backup on whole nodes, in this process. They share one cluster, because its start takes longest. */
 @Timeout(180)
-@Tag("ci")
 class UpkeepTest {
     private static final int MESSAGES = 600;
     private static final String MAINTENANCE = "/node/maintenance";

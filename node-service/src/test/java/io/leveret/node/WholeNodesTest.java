@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -166,6 +167,11 @@ public abstract class WholeNodesTest {
                 }
             }
         }
+    }
+
+    @BeforeEach
+    void watchErrors() {
+        LoggedErrors.watch();
     }
 
     @AfterEach

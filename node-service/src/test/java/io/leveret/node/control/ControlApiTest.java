@@ -13,6 +13,7 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
 import io.leveret.node.runtime.DiskDeadline;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Date;
@@ -452,6 +453,7 @@ class ControlApiTest {
 
     @Test
     void aDiskThatHangsIsAnAlarm() {
+        ErrorLines.expect("the disk hangs");
         DiskDeadline.Operation fsync = node.diskDeadline.begin("an fsync", "a file");
         Awaitility.await().until(node.diskDeadline::isHanging);
         expect(503, "\"resource\":\"disk response\"", node.get("/health/checks/local-alarms"));

@@ -2,6 +2,7 @@ package io.leveret.node.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.testing.SourceHash;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class JournalReadBackTest {
 
     @Test
     void anOwnerFindsWhatItHadWhateverTheBackgroundIsDoing() {
-        long seed = Long.getLong("journal.seed", new Random().nextLong());
+        long seed = Long.getLong("journal.seed", SourceHash.value());
         System.out.println("journal.seed=" + seed);
         Random random = new Random(seed);
         SteppedJournal world = new SteppedJournal(

@@ -2,6 +2,7 @@ package io.leveret.node.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.testing.SourceHash;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -145,7 +146,7 @@ class RandomDamageTest {
 
     @Test
     void everyMessageThatWasNotHitIsReadBack(@TempDir Path folder) throws IOException {
-        long first = Long.getLong("damage.seed", new Random().nextInt(1_000_000));
+        long first = Long.getLong("damage.seed", SourceHash.value());
         System.out.println("damage.seed=" + first);
         for (long seed = first; seed < first + RUNS; seed++) {
             run(seed, folder.resolve("" + seed));

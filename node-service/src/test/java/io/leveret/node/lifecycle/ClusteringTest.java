@@ -30,12 +30,10 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /** Nodes enter and leave a cluster. */
-@Tag("ci")
 class ClusteringTest extends WholeNodesTest {
     @Test
     void twoOfThreeNodesLeaveAtOnceAndJoinAgainWithoutTheLossOfAMirroredMessage() throws Exception {

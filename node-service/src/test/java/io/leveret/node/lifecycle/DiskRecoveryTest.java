@@ -27,12 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /** An operator's accidents with data folders: see docs/operating/recovery.md. */
-@Tag("ci")
 class DiskRecoveryTest extends WholeNodesTest {
     private static final String IN_SYNC = "{'pattern':'^ha','definition':{'ha-mode':'all','ha-sync-mode':'automatic',"
             + "'ha-promote-on-failure':'when-synced'}}";

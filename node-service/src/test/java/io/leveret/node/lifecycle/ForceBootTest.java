@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
 class ForceBootTest extends WholeNodesTest {
     @Test
     void theSurvivorServesWhatItHasAndTheOtherNodeBringsTheRest() throws Exception {

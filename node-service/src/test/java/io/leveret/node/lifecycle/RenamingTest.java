@@ -10,11 +10,9 @@ import io.leveret.node.NodeProcess;
 import io.leveret.node.WholeNodesTest;
 import java.util.Map;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node keeps its data under another name. */
-@Tag("ci")
 class RenamingTest extends WholeNodesTest {
     @Test
     void aSingleNodeKeepsItsMessagesUnderTheNewNameOnly() throws Exception {

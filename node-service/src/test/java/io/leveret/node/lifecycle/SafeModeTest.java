@@ -7,10 +7,8 @@ import io.leveret.node.WholeNodesTest;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
 class SafeModeTest extends WholeNodesTest {
     @Test
     void definitionsCanBeRemovedWhileNothingIsEvaluated() throws Exception {

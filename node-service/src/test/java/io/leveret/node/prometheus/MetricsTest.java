@@ -12,6 +12,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.ControlFixture;
+import io.leveret.node.LoggedErrors;
 import io.leveret.node.NodeProcess;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
@@ -41,6 +42,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +90,11 @@ class MetricsTest {
         server.close();
         node.stopBroker();
         FAULTS.assertNone();
+    }
+
+    @BeforeEach
+    void watchErrors() {
+        LoggedErrors.watch();
     }
 
     @Test

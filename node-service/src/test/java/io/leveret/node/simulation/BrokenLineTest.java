@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link RuleMutationTest} these lines have no switch: the file is compiled anew. The seed that is known to fail is tried
  * first.
  */
-@Tag("ci")
 class BrokenLineTest {
     private static final int SEEDS_MAX = 500;
     private static final String CORE = "cluster/replication/core/";

@@ -10,41 +10,28 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Dead letters between two mirrored queues that both fail over. None may be lost, and none may come twice. {@code
- * -DdeadLetters.seed=N} runs one seed.
+ * Dead letters between two mirrored queues that both fail over. None may be lost, and none may come twice.
  */
 class DeadLetterSimulationTest {
-    private static final int ROUNDS_IN_CI = 150;
+    private static final Seeds SEEDS = new Seeds(DeadLetterSimulationTest.class, "deadLetters", 150);
     private static final int SEEDS_MAX = 1_500;
 
     @Test
     void noDeadLetterIsLostOrDuplicatedWhateverFails() {
-        Long one = Long.getLong("deadLetters.seed");
-        if (one != null) {
-            run(one, true);
-            return;
-        }
-        long from = Long.getLong("deadLetters.from", 1);
-        long rounds = Long.getLong("deadLetters.rounds", ROUNDS_IN_CI);
+        long rounds = SEEDS.all().size();
         Coverage all = new Coverage();
-        for (long seed = from; seed < from + rounds; seed++) {
-            all.add(run(seed, false));
+        for (long seed : SEEDS.all()) {
+            all.add(run(seed, SEEDS.isTraced()));
         }
         System.out.println(rounds + " seeds: letters " + all.deadLetters + ", checked " + all.deadLettersChecked
                 + ", remembered at the end " + all.deadLettersKnown + ", " + all);
-        assertThat(all.deadLettersChecked).isGreaterThan((int) rounds);
+        if (!SEEDS.isTraced()) {
+            assertThat(all.deadLettersChecked).isGreaterThan((int) rounds);
+        }
     }
 
     private static Coverage run(long seed, boolean isTraced) {
-        try {
-            return new SimulatedDeadLetters(seed, new Seams(List.of()), false, isTraced).run();
-        } catch (RuntimeException e) {
-            return fail(
-                    "seed " + seed + ": " + e.getMessage() + "\nrepeat: mvn -q -Pquick -pl node-service -am test "
-                            + "-Dtest=DeadLetterSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -DdeadLetters.seed="
-                            + seed,
-                    e);
-        }
+        return SEEDS.run(seed, each -> new SimulatedDeadLetters(each, new Seams(List.of()), false, isTraced).run());
     }
 
     /**

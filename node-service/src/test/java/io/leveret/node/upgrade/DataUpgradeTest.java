@@ -9,6 +9,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.StoredNode;
 import io.leveret.node.runtime.FileTree;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -125,6 +126,7 @@ class DataUpgradeTest {
 
     @Test
     void damageInTheOriginalCostsOnlyTheMessageThatItHits() throws Exception {
+        ErrorLines.expect("is damaged");
         String hit = published("old", 150, 151).get(0);
         for (Path each : FileTree.list(data.resolve("journal"))) {
             if (each.toString().contains("segment-")) {

@@ -3,6 +3,7 @@ package io.leveret.model.definition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.testing.SourceHash;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -212,7 +213,7 @@ class BoundedPatternTest {
     /** A search that tries one match after the other would take longer than the universe for many of these. */
     @Test
     void noExpressionHoldsAThread() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         System.out.println("BoundedPattern seed " + seed);
         Random random = new Random(seed);
         int accepted = 0;

@@ -34,7 +34,6 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>A build tries some of the wrong values at each place. {@code -Dhostile.stride=1} tries all.
  */
-@Tag("ci")
 @Tag("tools")
 @OnSharedCluster
 @Order(Schedule.LATE)
@@ -79,7 +78,6 @@ class HostileInputIT {
             "[".repeat(60) + "]".repeat(60));
 
     private static Cluster cluster;
-    private static List<String> earlierErrors;
 
     private final List<String> faults = new ArrayList<>();
     private int places;
@@ -93,7 +91,6 @@ class HostileInputIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = Cluster.shared();
-        earlierErrors = errors();
     }
 
     /** What was accepted would disturb other tests. */
@@ -107,8 +104,6 @@ class HostileInputIT {
         for (String list : List.of("definitions", "queues", "bindings", "shovels", "nodes", "overview")) {
             send("GET", "/api/" + list, "");
         }
-        errors().stream().filter(line -> !earlierErrors.contains(line)).forEach(faults::add);
-        earlierErrors = errors();
         assertThat(String.join("\n", faults)).as("see %s", cluster.folder()).isEmpty();
     }
 
@@ -254,17 +249,6 @@ class HostileInputIT {
                 .filter(line -> line.matches("[A-Z]+ +/api.*"))
                 .map(line -> line.split(" +", 3))
                 .map(words -> new Route(words[0], words[1], words[2]))
-                .toList();
-    }
-
-    private static List<String> errors() throws Exception {
-        List<String> lines = new ArrayList<>();
-        for (String process : List.of("admin", "rabbit1", "rabbit2", "rabbit3")) {
-            lines.addAll(Files.readAllLines(cluster.folder().resolve(process + ".log"), StandardCharsets.ISO_8859_1));
-        }
-        // Ratis also reports nodes that are slow or have just started.
-        return lines.stream()
-                .filter(line -> line.contains(" ERROR ") && !line.matches(".*(ratis| o\\.a\\.r\\.).*"))
                 .toList();
     }
 }

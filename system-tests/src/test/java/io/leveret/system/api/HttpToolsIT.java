@@ -107,7 +107,6 @@ class HttpToolsIT {
     }
 
     @Test
-    @Tag("ci")
     void nagiosChecksTheCluster() throws Exception {
         for (String name : List.of("aliveness", "overview", "objects", "connections")) {
             Nagios.check(cluster, Nagios.OK, name);

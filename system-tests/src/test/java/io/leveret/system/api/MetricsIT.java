@@ -21,11 +21,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Prometheus gets from real nodes and the admin, and the rules and the dashboard that read it. */
-@Tag("ci")
 @OnSharedCluster
 class MetricsIT {
     private static final String PROMTOOL = "/usr/bin/promtool";

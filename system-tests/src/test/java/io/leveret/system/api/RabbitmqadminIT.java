@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** RabbitMQ's own script, as Debian has it, against the admin. */
-@Tag("ci")
 @Tag("tools")
 @OnSharedCluster
 class RabbitmqadminIT {

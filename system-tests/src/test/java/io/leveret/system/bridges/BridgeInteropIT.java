@@ -10,7 +10,6 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.RabbitMqCluster;
-import io.leveret.system.harness.Requirement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,6 @@ import tools.jackson.databind.JsonNode;
  * of an exchange and of a queue, and by the same of RabbitMQ. Nodes of both are killed meanwhile. {@code
  * -Dbridge.messages=100000} sends so many on each way.
  */
-@Tag("ci")
 @Tag("rabbitmq")
 @OnSharedCluster
 class BridgeInteropIT {
@@ -44,7 +42,6 @@ class BridgeInteropIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
         leveret = Cluster.shared();
         rabbit = RabbitMqCluster.startHere();
     }

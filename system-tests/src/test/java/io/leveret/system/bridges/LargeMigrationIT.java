@@ -11,7 +11,6 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Certificates;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.RabbitMqCluster;
-import io.leveret.system.harness.Requirement;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.LoadConsumer;
 import io.leveret.system.workload.LoadPublisher;
@@ -95,7 +94,6 @@ class LargeMigrationIT {
 
     @Test
     void aClusterMovesAndMovesBackWithoutALossOrAChange(@TempDir Path folder) throws Exception {
-        Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
         Certificates certificates = new Certificates(folder);
         rabbit = RabbitMqCluster.startHere(3, certificates.settings());
         leveret = Cluster.start("migration", 3);

@@ -11,7 +11,6 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.RabbitMqCluster;
-import io.leveret.system.harness.Requirement;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.LoadConsumer;
 import io.leveret.system.workload.LoadPublisher;
@@ -31,7 +30,6 @@ import tools.jackson.databind.JsonNode;
  * A RabbitMQ broker moves to Leveret while its clients work: first the consumer, then the publisher, then a backlog. Nodes
  * of both sides are killed in the middle. {@code -Dmigration.messages=500000} sets the length of the backlog.
  */
-@Tag("ci")
 @Tag("rabbitmq")
 @OnSharedCluster
 class MigrationIT {
@@ -47,7 +45,6 @@ class MigrationIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
         leveret = Cluster.shared();
         rabbit = RabbitMqCluster.startHere();
     }

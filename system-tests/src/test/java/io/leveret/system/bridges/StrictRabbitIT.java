@@ -12,7 +12,6 @@ import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Certificates;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.RabbitMqCluster;
-import io.leveret.system.harness.Requirement;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Bridges to a RabbitMQ without statistics, with few channels, and with TLS from a private CA. {@code -Dbridge.seed} and
  * {@code -Dbridge.largest} set the random messages and the size of the largest.
  */
-@Tag("ci")
 @Tag("rabbitmq")
 class StrictRabbitIT {
     private static final long SEED = Long.getLong("bridge.seed", 1);
@@ -55,7 +53,6 @@ class StrictRabbitIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        Requirement.needs("rabbitmq-server", "/usr/bin/test", "-x", RabbitMqCluster.SERVER);
         // The way back would copy the queues of other tests from a shared cluster.
         leveret = Cluster.start("strict", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx" + HEAP_MIB + "m"));
         certificates = new Certificates(folder);

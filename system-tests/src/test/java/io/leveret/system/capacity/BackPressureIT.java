@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
  * still serves other clients.
  */
 @Timeout(600)
-@Tag("ci")
 @Tag("load")
 class BackPressureIT {
     private static final int KIB = 1 << 10;

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
  * and drains the queue in order, while another queue of the node stays fast. To run it with a larger backlog, use
  * {@code -Dbacklog.messages=2000000 -Dbacklog.heap=256m}.
  */
-@Tag("ci")
 @Tag("load")
 class BacklogIT {
     private static final int MESSAGES = Integer.getInteger("backlog.messages", 250_000);

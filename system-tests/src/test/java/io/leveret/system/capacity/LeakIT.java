@@ -37,7 +37,6 @@ import tools.jackson.databind.JsonNode;
  * queue and a consumer. Afterwards no node counts these objects. After a garbage collection the nodes have as many
  * objects of each class, and as many file handles, as before.
  */
-@Tag("ci")
 @Tag("load")
 class LeakIT {
     private static final int CHANNELS = Integer.getInteger("leak.channels", 20_000);

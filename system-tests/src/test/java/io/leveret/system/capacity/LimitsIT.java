@@ -22,14 +22,12 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
 /** Reaches the limits and alarms of a cluster, checks RabbitMQ's error messages, and checks the recovery. */
 @Timeout(300)
-@Tag("ci")
 @OnSharedCluster
 class LimitsIT {
     private static final String UNBLOCKED = "unblocked";

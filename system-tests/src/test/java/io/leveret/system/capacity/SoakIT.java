@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Timeout;
  * longer, use {@code -Dsoak.messages=1000000}.
  */
 @Timeout(3_600)
-@Tag("ci")
 @Tag("load")
 class SoakIT {
     private static final int MESSAGES = Integer.getInteger("soak.messages", 20_000);

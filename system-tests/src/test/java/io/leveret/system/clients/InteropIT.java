@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
  * with confirms, provokes errors, and loses its node to {@code kill -9}. On another node it must find all confirmed
  * messages.
  */
-@Tag("ci")
 @Tag("clients")
 @OnSharedCluster
 class InteropIT {

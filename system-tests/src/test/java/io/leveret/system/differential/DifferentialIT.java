@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leveret answers random requests as RabbitMQ 3.13.7 does, or the manual says why not. */
-@Tag("ci")
 @Tag("rabbitmq")
 @OnSharedCluster
 class DifferentialIT {

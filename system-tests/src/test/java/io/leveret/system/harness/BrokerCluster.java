@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.testing.ErrorLines;
+import io.leveret.testing.LogFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  * RabbitMqCluster} runs RabbitMQ, to compare them. Both call their nodes rabbit1, rabbit2 and so on, and have the same
  * HTTP API.
  */
-public abstract class BrokerCluster implements AutoCloseable {
+public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
     /** The timeout of a login. The client library's default is ten seconds. */
     public static final int HANDSHAKE_MILLIS = 60_000;
 
@@ -43,6 +45,7 @@ public abstract class BrokerCluster implements AutoCloseable {
 
     private final Path folder;
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
+    private final Map<String, LogFile> logs = new ConcurrentHashMap<>();
 
     /** An answer of the HTTP API. */
     public record Answer(int status, String body) {
@@ -56,6 +59,12 @@ public abstract class BrokerCluster implements AutoCloseable {
         folder = Files.createDirectories(HOME.resolve("system-tests/target/clusters")
                 .resolve(name + "-" + ProcessHandle.current().pid() + "-" + System.nanoTime()));
         Runtime.getRuntime().addShutdownHook(new Thread(this::destroy, "end of " + name));
+        ErrorLines.watch(this);
+    }
+
+    @Override
+    public List<String> newErrors() {
+        return logs.values().stream().flatMap(log -> log.newErrors().stream()).toList();
     }
 
     /** The address of the node for clients and for other nodes. */
@@ -142,8 +151,9 @@ public abstract class BrokerCluster implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);
-        builder.redirectOutput(
-                ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()));
+        Path log = folder.resolve(name + ".log");
+        logs.putIfAbsent(name, new LogFile(log));
+        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         processes.put(name, builder.start());
     }
 

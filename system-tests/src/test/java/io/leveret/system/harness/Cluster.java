@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import io.leveret.model.PercentEncoding;
+import io.leveret.testing.ErrorLines;
 import io.leveret.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -96,6 +97,7 @@ public final class Cluster extends BrokerCluster {
         if (shared == null) {
             shared = start("shared", 3);
         } else {
+            ErrorLines.watch(shared);
             shared.startTheDead();
             shared.deleteEach("/api/policies/%2F");
             shared.deleteEach("/api/exchanges/%2F");
@@ -328,6 +330,10 @@ public final class Cluster extends BrokerCluster {
         environment.remove(OWN_SECRET);
         environment.put("LEVERET_SECRET_FILE", secret.toString());
         run(name, command, environment);
+        if (!programs.equals(HOME)) {
+            // Releases up to 1.0.0 log this whenever a heartbeat reaches them during a start or a stop.
+            ErrorLines.expect(" ERROR " + process(name).pid() + " .*Failed appendEntries");
+        }
     }
 
     private String members(int node) {

@@ -1,5 +1,7 @@
 package io.leveret.system.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.rabbitmq.client.Connection;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * machine has the release from the script {@code install-rabbitmq}, if that has run.
  */
 public final class RabbitMqCluster extends BrokerCluster {
-    public static final String SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server";
+    private static final String SERVER = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
     private static final Ports USUAL = new Ports(5672, 15672, 4369, 25672, 5671, 15671);
     private static final String VERSION = "rabbitmq.version";
@@ -50,6 +52,11 @@ public final class RabbitMqCluster extends BrokerCluster {
         Path installed = Path.of(cache, "leveret/rabbitmq", System.getProperty(VERSION, "3.13.7"));
         boolean isWanted = System.getProperty(VERSION) != null || Files.exists(installed.resolve("installed"));
         this.home = lab == null && isWanted ? installed : null;
+        assertThat(Path.of(server())).as("RabbitMQ, which .ci/install installs").isExecutable();
+    }
+
+    private String server() {
+        return home == null ? SERVER : home + "/lib/rabbitmq/sbin/rabbitmq-server";
     }
 
     /** Starts one node on free ports of this machine, and waits until it is usable. */
@@ -183,7 +190,7 @@ public final class RabbitMqCluster extends BrokerCluster {
         // Beside a busy test Erlang needs minutes to start, unless it has its own session, and so its own share of the
         // CPU.
         List<String> command = on(node, "setsid");
-        command.add(home == null ? SERVER : home + "/lib/rabbitmq/sbin/rabbitmq-server");
+        command.add(server());
         run("rabbit" + node, command, environment);
     }
 

@@ -16,12 +16,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backup and restore with leveretctl. The node is its own, because a restore replaces users and the cluster's name. */
-@Tag("ci")
 class BackupIT {
     private static final int MESSAGES = 300;
     private static final String LIMITED = "limited/ü %";

@@ -10,6 +10,7 @@ import io.leveret.system.harness.Pause;
 import io.leveret.system.harness.Schedule;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.Workload;
+import io.leveret.testing.SourceHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,11 +32,10 @@ import tools.jackson.databind.JsonNode;
  * so once undisturbed, and once with a kill in each change. The test prints the rate and the slowest confirm.
  * {@code -Dmembers.seed} repeats who is killed when.
  */
-@Tag("ci")
 @Tag("members")
 @Order(Schedule.LATE)
 class MembersIT {
-    private static final long SEED = Long.getLong("members.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("members.seed", SourceHash.value());
     private static final List<String> QUEUES = List.of("all.1", "all.2", "all.3", "two.1", "two.2", "two.3");
     private static final int PER_TURN = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(180);

@@ -15,12 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes whose link, Raft and control API use TLS. */
-@Tag("ci")
 class TlsClusterIT {
     @Test
     void nodesAgreeAndMirrorOverTls(@TempDir Path files) throws Exception {

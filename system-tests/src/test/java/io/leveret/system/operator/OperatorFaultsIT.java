@@ -7,6 +7,8 @@ import io.leveret.system.harness.ControlApi;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.Schedule;
 import io.leveret.system.operator.Machines.Formation;
+import io.leveret.testing.SourceHash;
+import io.leveret.testing.TestPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -26,17 +28,18 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * Strikes a cluster under load with one {@link OperatorFault} after the other, each with a kill or a partition on top. No
  * confirmed message is lost that any disk still held, there are never two clusters, and all nodes agree on the definitions.
  *
- * <p>Each round is a test of its own, and its seed decides everything. A build runs three. {@code docs/internals/testing.md} shows
+ * <p>Each round is a test of its own, and its seed decides everything. {@code docs/internals/testing.md} shows
  * how to run more.
  */
-@Tag("ci")
 @Tag("operator")
 @Order(Schedule.EARLY)
 @ResourceLock(Schedule.LAB)
 class OperatorFaultsIT {
-    private static final long SEED = Long.getLong("operator.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("operator.rounds", 3);
     private static final List<OperatorFault> FAULTS = List.of(OperatorFault.values());
+    /** By default the source hash picks one of the two formations. */
+    private static final long SEED = Long.getLong("operator.seed", 1 + (SourceHash.value() >> 31) * FAULTS.size());
+
+    private static final int ROUNDS = Integer.getInteger("operator.rounds", FAULTS.size());
     /** Has a file as soon as a round is over. The output of the test comes only at its end. */
     private static final Path REPORTS = BrokerCluster.HOME.resolve("system-tests/target/faults");
 
@@ -66,12 +69,15 @@ class OperatorFaultsIT {
     }
 
     private static String title(long seed) {
-        return "%s in a cluster formed by %s, -Doperator.seed=%d".formatted(fault(seed), formation(seed), seed);
+        return "%s in a cluster formed by %s, -Doperator.seed=%d -Doperator.rounds=1"
+                .formatted(fault(seed), formation(seed), seed);
     }
 
     @TestFactory
     Stream<DynamicTest> noAccidentCostsAMessageOrSplitsTheCluster() {
+        TestPlan build = TestPlan.ofThisBuild();
         return LongStream.range(SEED, SEED + ROUNDS)
+                .filter(seed -> build.includesFault(OperatorFaultsIT.class, fault(seed)))
                 .boxed()
                 // Rounds with the same formation share a cluster.
                 .sorted(Comparator.comparing(OperatorFaultsIT::formation))

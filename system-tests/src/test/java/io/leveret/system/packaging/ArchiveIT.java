@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Installs Leveret outside the checkout in each way without a package manager, and lets a mirror take over a queue. */
-@Tag("ci")
 @Tag("scripts")
 @Order(Schedule.EARLY)
 @ResourceLock(Schedule.DEFAULT_PORTS)
@@ -38,6 +37,8 @@ class ArchiveIT {
     @BeforeAll
     static void start() throws Exception {
         machine = new BareMachine();
+        LocalLogs.watch(machine.home().resolve("data"));
+        LocalLogs.watch(machine.home().resolve("clone/.leveret"));
     }
 
     @AfterAll

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code docker-compose.yml} and Testcontainers with a real Docker engine. {@link ContainersIT} has the tests that take longer. */
-@Tag("ci")
 @Tag("containers")
 @Order(Schedule.LATE)
 class ComposeIT {

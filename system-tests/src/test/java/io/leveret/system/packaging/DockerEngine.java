@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Requirement;
+import io.leveret.testing.ErrorLines;
+import io.leveret.testing.LogFile;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -30,6 +32,7 @@ final class DockerEngine implements AutoCloseable {
     /** Long enough to build both base images beside another test, which has taken ten minutes. */
     private static final int COMMAND_SECONDS_MAX = 1_800;
 
+    private static final String LOGS = "containers.log";
     private static final int END_SECONDS_MAX = 60;
 
     private final long start = System.nanoTime();
@@ -41,6 +44,7 @@ final class DockerEngine implements AutoCloseable {
         this.folder = folder;
         this.process = process;
         this.address = address;
+        ErrorLines.watch(new LogFile(folder.resolve(LOGS)));
     }
 
     /** An engine in which the Dockerfile gets the jars of this build, which saves minutes. */
@@ -92,7 +96,7 @@ final class DockerEngine implements AutoCloseable {
 
     /** Adds to the file of logs that stays after the test. */
     void keep(String logs) throws IOException {
-        Files.writeString(folder.resolve("containers.log"), logs, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(folder.resolve(LOGS), logs, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** Waits long enough for six JVMs that start at the same time on a machine with two cores. */

@@ -10,12 +10,10 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.junit.LeveretCluster;
 import io.leveret.system.harness.Cluster;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The JUnit extension with one node. {@code examples/spring-failover} has a failover among three. */
-@Tag("ci")
 class ExtensionIT {
     private static final String QUEUE = "订单 \"1\" #\\";
 

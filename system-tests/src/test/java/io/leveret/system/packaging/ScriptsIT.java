@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code bin/leveret}.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("ci")
 @Tag("scripts")
 @Order(Schedule.LATE)
 @ResourceLock(Schedule.DEFAULT_PORTS)
@@ -40,6 +39,7 @@ class ScriptsIT {
     @BeforeAll
     static void up() throws Exception {
         data = Files.createTempDirectory(Cluster.HOME.resolve("system-tests/target"), "scripts");
+        LocalLogs.watch(data);
         assertThat(shell("bin/leveret up --nodes 2 --witness")).contains("2 nodes", "rabbit3   witness");
         shell("bin/leveretctl set_policy ha . '{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}'");
         try (Connection connection = Cluster.connectTo(FIRST_PORT)) {

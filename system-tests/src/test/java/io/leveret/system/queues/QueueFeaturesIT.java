@@ -26,7 +26,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Test;
  * and after the kill of the leader. In the first test node 1 leads all mirrored queues, and the client is connected to
  * node 2.
  */
-@Tag("ci")
 @OnSharedCluster
 @Order(Schedule.EARLY)
 class QueueFeaturesIT {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pair of clusters with different secrets: replication over TLS, a switchover there and back, and a failover under load. */
-@Tag("ci")
 @Tag("standby")
 @OnSharedCluster
 class StandbyClusterIT {

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
  * A standby takes over the data of a node again and again, under load. It loses no confirmed message, and no file has two
  * writers. {@code -Dstandby.takeovers=50} does it more often than a build.
  */
-@Tag("ci")
 @Tag("standby")
 class StandbyIT {
     private static final int TAKEOVERS = Integer.getInteger("standby.takeovers", Strike.values().length);

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Does an operator's chores with a real browser and a real cluster. The screenshots are in {@code target/screenshots}. */
-@Tag("ci")
 @Tag("browser")
 @OnSharedCluster
 class ActionPagesIT {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors a queue through the page of policies, with a real browser and a real cluster. */
-@Tag("ci")
 @Tag("browser")
 @OnSharedCluster
 class PolicyPageIT {

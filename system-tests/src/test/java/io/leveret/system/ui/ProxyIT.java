@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Cookie;
 
 /** The management UI in a real browser, through the HAProxy of the manual: with TLS, under /mq/, and on another port than 443. */
-@Tag("ci")
 @Tag("browser")
 @OnSharedCluster
 class ProxyIT {

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a cluster from release 0.1.0, whose data the nodes convert. {@link UpgradeIT} starts from the last release. */
-@Tag("ci")
 @Tag("upgrade")
 @Order(Schedule.EARLY)
 class FirstReleaseIT {

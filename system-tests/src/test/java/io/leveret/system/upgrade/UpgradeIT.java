@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a cluster from an earlier release to this checkout, node by node and under load. */
-@Tag("ci")
 @Tag("upgrade")
 @Order(Schedule.EARLY)
 class UpgradeIT {

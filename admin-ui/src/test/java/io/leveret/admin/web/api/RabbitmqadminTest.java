@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Downloads the script as users do, and runs it with Python against the admin. */
-@Tag("ci")
 class RabbitmqadminTest extends AdminTest {
     private record Run(int status, String out, String err) {}
 

@@ -3,6 +3,7 @@ package io.leveret.node.amqp.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ class BrokenConnectionTest {
 
     @Test
     void anErrorWhileReadingClosesTheConnectionAndRequeuesItsMessages() throws IOException {
+        ErrorLines.expect("is closed after an unexpected error");
         try (MemoryBroker broker = new MemoryBroker(1, 0);
                 RawClient broken = RawClient.withChannel(broker.port, "guest");
                 RawClient other = RawClient.withChannel(broker.port, "guest")) {
@@ -48,6 +50,7 @@ class BrokenConnectionTest {
 
     @Test
     void anErrorInATaskClosesTheConnection() throws IOException {
+        ErrorLines.expect("is closed after an unexpected error");
         try (MemoryBroker broker = new MemoryBroker(1, 0);
                 RawClient client = RawClient.withChannel(broker.port, "guest")) {
             assertThat(broker.server.connections().ask(BrokenConnectionTest::fail))

@@ -8,6 +8,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
@@ -57,6 +58,7 @@ final class ClusterBroker implements AutoCloseable {
     final Node other;
 
     ClusterBroker(Path folder) throws Exception {
+        LoggedErrors.watch();
         leader = new Node(LEADER, folder);
         other = new Node(OTHER, folder);
         metadata.apply(FirstDefinitions.form(

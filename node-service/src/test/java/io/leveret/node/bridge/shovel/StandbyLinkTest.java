@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +25,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A node follows another one. The HTTP API of the other is its control API, without signatures. */
 @Timeout(180)
-@Tag("ci")
 class StandbyLinkTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static ControlFixture active;

@@ -23,6 +23,7 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.testing.SourceHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -176,7 +177,7 @@ class CodecTest {
 
     @Test
     void damagedBytesThrowOnlyTheExpectedException() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         Random random = new Random(seed);
         List<byte[]> samples =
                 new ArrayList<>(changes().stream().map(CodecTest::encoded).toList());

@@ -10,6 +10,7 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.BindingOrder;
 import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.testing.SourceHash;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,7 +107,7 @@ class RoutingTest {
 
     @Test
     void aTopicExchangeAgreesWithASimpleRecursiveMatcher() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         System.out.println("TopicTable seed " + seed);
         Random random = new Random(seed);
         String[] words = {"a", "ab", "", "a-", "#a", "*", "#"};

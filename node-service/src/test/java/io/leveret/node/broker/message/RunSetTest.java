@@ -3,6 +3,7 @@ package io.leveret.node.broker.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.testing.SourceHash;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class RunSetTest {
     private final Random random = new Random(seed);
 
     private static long seed() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         System.out.println("RunSetTest seed " + seed);
         return seed;
     }

@@ -16,6 +16,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.testing.SourceHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +127,7 @@ class ClusterImageTest {
      */
     @Test
     void applyIsDeterministicAndKeepsTheInvariants() {
-        long first = Long.getLong("metadata.seed", new Random().nextLong());
+        long first = Long.getLong("metadata.seed", SourceHash.value());
         System.out.println("metadata.seed=" + first);
         for (long seed = first; seed < first + 30; seed++) {
             Random random = new Random(seed);

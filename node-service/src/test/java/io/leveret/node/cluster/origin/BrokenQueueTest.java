@@ -10,6 +10,7 @@ import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.ReplicaFault;
 import io.leveret.node.journal.JournalSettings;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,7 @@ class BrokenQueueTest {
     }
 
     private static void breakReplica(ClusterFixture cluster, String node, String queue) {
+        ErrorLines.expect("is out of service on this node");
         replica(cluster, node, queue).executor().execute(() -> {
             throw new IllegalStateException("broken by the test");
         });

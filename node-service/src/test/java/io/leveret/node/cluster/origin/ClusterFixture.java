@@ -12,6 +12,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -84,6 +85,7 @@ final class ClusterFixture implements AutoCloseable {
     private ClusterFixture(
             Path folder, JournalSettings journalSettings, long bodyBytesMax, long tickMillis, String... names)
             throws IOException {
+        LoggedErrors.watch();
         this.tickMillis = tickMillis;
         this.folder = folder;
         this.bodyBytesMax = bodyBytesMax;

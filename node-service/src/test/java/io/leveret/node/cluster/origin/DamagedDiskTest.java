@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ class DamagedDiskTest {
 
     /** Changes one byte of the file that has this text. */
     private void damage(String node, String text) throws IOException {
+        ErrorLines.expect("is damaged");
         List<Path> files;
         try (Stream<Path> all = Files.list(folder.resolve(node))) {
             files = all.sorted().toList();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,6 +77,7 @@ class HangingDiskClusterTest {
 
     @Test
     void publishesAreConfirmedByTheNextLeaderAndTheFormerOneComesBack() throws Exception {
+        ErrorLines.expect("the disk hangs");
         try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");

@@ -15,6 +15,7 @@ import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.journal.JournalSettings;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -385,6 +386,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void messagesLostOnTheLeadersDiskWaitForARestartingMirror() throws Exception {
+        ErrorLines.expect("is damaged");
         try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);
@@ -407,6 +409,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void messagesLostOnTheLeadersDiskAreReadFromAMirror() throws Exception {
+        ErrorLines.expect("is damaged");
         try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);

@@ -13,6 +13,7 @@ import io.leveret.node.journal.JournalSettings;
 import io.leveret.node.journal.RecoveryVisitor;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SystemClock;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -57,6 +58,7 @@ class ReturningNodeTest {
 
     @Test
     void aDamagedReplicaKeepsTheRestEvenIfTheFirstStartAfterTheDamageFails() throws Exception {
+        ErrorLines.expect("is damaged");
         try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 64 << 20, "a", "b")) {
             cluster.declare("q", "a");
             String filler = "x".repeat(1000);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
@@ -47,6 +48,11 @@ abstract class MetadataStores {
         voters = IntStream.range(0, NAMES.size())
                 .mapToObj(i -> new Voter(n(NAMES.get(i)), "127.0.0.1", ports.get(i)))
                 .toList();
+    }
+
+    @BeforeEach
+    void watchErrors() {
+        LoggedErrors.watch();
     }
 
     @AfterEach

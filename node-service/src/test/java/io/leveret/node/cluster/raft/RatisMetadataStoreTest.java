@@ -33,11 +33,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three stores with the real Raft engine, in one process. */
-@Tag("ci")
 class RatisMetadataStoreTest extends MetadataStores {
     @Test
     void connectionsThatAPartitionHasSilencedAreReplaced() throws Exception {

@@ -10,6 +10,7 @@ import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ImageBytes;
 import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.testing.ErrorLines;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +22,7 @@ class UnusableCommandsTest extends MetadataStores {
 
     @Test
     void theyAreRefusedAndAllNodesGoOnWithEqualImages() throws Exception {
+        ErrorLines.expect("cannot follow metadata change", "all nodes refuse a command");
         startAll();
         RatisMetadataStore store = stores.get(NAMES.get(0));
         get(store.submit(vhost("v")));

@@ -17,7 +17,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Stops all nodes in each step of a change of voters. Ratis appends two lists: a joint one with the old and the new voters,
  * and then the new one. With two nodes, each step needs both.
  */
-@Tag("ci")
 class VoterChangeTest extends MetadataStores {
     private static final String BEFORE_APPEND = "RaftServerImpl.appendEntries";
     private static final String BEFORE_ANSWER = BEFORE_APPEND + ".logComplete";

@@ -15,11 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a quorum queue promises, over a restart and while its cluster grows and shrinks. */
-@Tag("ci")
 class QuorumQueueTest extends WholeNodesTest {
     private static final Map<String, Object> QUORUM = Map.of("x-queue-type", "quorum");
     private static final AMQP.BasicProperties TRANSIENT = MessageProperties.BASIC;

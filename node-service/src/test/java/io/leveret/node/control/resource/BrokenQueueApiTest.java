@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.QueueName;
 import io.leveret.node.ControlFixture;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +20,7 @@ class BrokenQueueApiTest {
 
     @Test
     void aBrokenQueueIsShownAsDownWithTheReason() throws Exception {
+        ErrorLines.expect("is out of service on this node");
         try (ControlFixture node = new ControlFixture(folder)) {
             expect(201, node.ask("PUT", "/queues/%2F/good", "{\"durable\":true}"));
             expect(201, node.ask("PUT", "/queues/%2F/bad", "{\"durable\":true}"));

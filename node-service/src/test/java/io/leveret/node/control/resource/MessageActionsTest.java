@@ -15,6 +15,7 @@ import io.leveret.model.view.FetchedMessage;
 import io.leveret.model.view.MoveView;
 import io.leveret.model.view.TailedMessage;
 import io.leveret.node.ControlFixture;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -136,6 +137,7 @@ class MessageActionsTest {
 
     @Test
     void messagesThatAreNotConfirmedStay() throws Exception {
+        ErrorLines.expect("is out of service on this node");
         publish("from", 2);
         node.breakQueue(QueueName.of("/", "to"));
         await().until(() -> node.get("/queues/%2F/to").body().contains("broken by the test"));

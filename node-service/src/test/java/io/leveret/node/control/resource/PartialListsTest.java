@@ -15,6 +15,7 @@ import io.leveret.model.control.Topology;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.QueueView;
 import io.leveret.node.ControlFixture;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -102,6 +103,7 @@ class PartialListsTest {
 
     @Test
     void queuesShareAGroupUntilTheyDiffer() {
+        ErrorLines.expect("is out of service on this node");
         await().untilAsserted(() -> assertThat(groups())
                 .containsExactly("broken 2 running", "q0 105 running", "wait 1 running", "work 1 running"));
         node.breakQueue(QueueName.of("/", "broken"));

@@ -12,6 +12,7 @@ import io.leveret.node.ControlFixture;
 import io.leveret.node.LoggedLines;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Migration;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,7 @@ class UnusableDefinitionsTest {
 
     @Test
     void aShovel() {
+        ErrorLines.expect("cannot run: ");
         parameter("shovel", "bad", Map.of("src-uri", "amqp://u:secret@a b", "src-queue", "q", "dest-uri", "amqp://"));
         parameter(
                 "shovel",
@@ -102,6 +104,7 @@ class UnusableDefinitionsTest {
 
     @Test
     void aFederationLinkWhoseQueueAtTheUpstreamStays() {
+        ErrorLines.expect("cannot run: ");
         expect(201, node.ask("PUT", "/vhosts/up", "{}"));
         expect(201, node.ask("PUT", "/exchanges/up/fed", "{\"type\":\"topic\"}"));
         expect(201, node.ask("PUT", "/exchanges/%2F/fed", "{\"type\":\"topic\"}"));
@@ -123,6 +126,7 @@ class UnusableDefinitionsTest {
 
     @Test
     void aMigration() {
+        ErrorLines.expect("cannot run: ");
         expect(201, node.ask("PUT", "/queues/%2F/moving", "{}"));
         Migration migration =
                 new Migration("", List.of("amqp://u:secret@a b:5672"), false, List.of(), 0, List.of(), null);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.Origin;
+import io.leveret.testing.SourceHash;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class DedupeTest {
 
     @Test
     void behavesLikeAMapOfNumbers() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         System.out.println("DedupeTest seed " + seed);
         Random random = new Random(seed);
         DedupeChannel channel = new DedupeChannel(new ChannelKey(1, 1, 1));

@@ -9,6 +9,7 @@ import io.leveret.node.broker.message.Origin;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
+import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -91,7 +92,7 @@ class ReplicaMessageCodecTest {
 
     @Test
     void invalidBytesThrowOnlyTheExpectedException() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         Random random = new Random(seed);
         List<byte[]> samples =
                 messages().stream().map(ReplicaMessageCodec::encode).toList();

@@ -10,6 +10,7 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -102,7 +103,7 @@ class ReplicaRecordCodecTest {
 
     @Test
     void invalidBytesThrowOnlyTheExpectedException() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         Random random = new Random(seed);
         List<byte[]> samples = new ArrayList<>();
         records().forEach(each -> samples.add(ReplicaRecordCodec.encode(each)));

@@ -9,6 +9,7 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.QueueEvent;
+import io.leveret.testing.SourceHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -22,7 +23,7 @@ class ReplicaStateTest {
     private final Random random = new Random(seed);
 
     private static long seed() {
-        long seed = new Random().nextLong();
+        long seed = SourceHash.value();
         System.out.println("ReplicaStateTest seed " + seed);
         return seed;
     }

@@ -1,0 +1,49 @@
+package io.leveret.testing;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The output of a node or an admin, in a file that grows. One thread. */
+public final class LogFile implements ErrorLines.Log {
+    /** An ERROR line with the first line of its exception, or what the JVM prints when a thread dies. */
+    private static final Pattern ERROR = Pattern.compile(
+            "(?md)^.*?(?: ERROR \\d+ --- |Exception in thread \").*(?:\\n+[a-z]+\\.\\S*(?:Exception|Error).*)?");
+
+    private final Path file;
+    private long position;
+
+    public LogFile(Path file) {
+        this.file = file;
+    }
+
+    @Override
+    public List<String> newErrors() {
+        if (!Files.exists(file)) {
+            return List.of();
+        }
+        try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
+            if (log.length() < position) {
+                position = 0; // rotated
+            }
+            byte[] added = new byte[Math.toIntExact(log.length() - position)];
+            log.seek(position);
+            log.readFully(added);
+            String text = new String(added, StandardCharsets.ISO_8859_1);
+            // An incomplete last line is read again next time.
+            int end = text.lastIndexOf('\n') + 1;
+            position += end;
+            return ERROR.matcher(new String(added, 0, end, StandardCharsets.UTF_8))
+                    .results()
+                    .map(error -> file + ": " + error.group().replace('\n', ' '))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.leveret.testing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+
+/**
+ * Prints the command that repeats a failed test. It also records these commands and the time of each class in the module's
+ * {@code target}, for the summary of {@code .ci/run}. Any thread.
+ */
+public final class RunRecord implements TestExecutionListener {
+    private final Map<TestIdentifier, Long> started = new ConcurrentHashMap<>();
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        started.put(test, System.nanoTime());
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        Long start = started.remove(test);
+        TestSource source = test.getSource().orElse(null);
+        Class<?> testClass;
+        if (source instanceof ClassSource whole && start != null) {
+            testClass = whole.getJavaClass();
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+            append("test-times.txt", "%5d s  %s".formatted(seconds, testClass.getSimpleName()));
+        } else if (source instanceof MethodSource method) {
+            testClass = method.getJavaClass();
+        } else {
+            return;
+        }
+        if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+            String command = command(testClass.getNestHost(), test.getDisplayName());
+            System.err.println("repeat: " + command);
+            append("test-failures.txt", command);
+        }
+    }
+
+    /** The command that runs a class again. A title that ends in options, as that of a fault does, narrows it. */
+    public static String command(Class<?> testClass, String title) {
+        String name = testClass.getSimpleName();
+        String selection = name.endsWith("IT")
+                ? "verify -Dit.test=" + name
+                : "-pl %s -am verify -Dsurefire.failIfNoSpecifiedTests=false -Dtest=%s"
+                        .formatted(Path.of("").toAbsolutePath().getFileName(), name);
+        int options = title.indexOf(" -D");
+        return "mvn -Pquick %s -D%s=%d%s"
+                .formatted(
+                        selection,
+                        SourceHash.PROPERTY,
+                        SourceHash.value(),
+                        options < 0 ? "" : title.substring(options));
+    }
+
+    private static void append(String file, String line) {
+        try {
+            Files.writeString(
+                    Path.of("target", file), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

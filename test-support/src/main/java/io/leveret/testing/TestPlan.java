@@ -1,0 +1,122 @@
+package io.leveret.testing;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides which tests a build runs, from {@code test-plan.txt} and the properties {@code tier}, {@code slice} and {@code part}. It
+ * uses only the JDK, because {@code .ci/install} runs it before Maven. Any thread.
+ */
+public final class TestPlan {
+    private static final String CORE = "core";
+    private static final Row UNLISTED = new Row("1", "short", "", List.of());
+
+    private final List<Row> rows;
+    private final Selection selection;
+
+    /** @param test a class, or {@code Class#case} for one of its methods or faults */
+    record Row(String part, String slice, String test, List<String> needs) {}
+
+    private record Selection(String title, Predicate<Row> includes) {}
+
+    TestPlan(Properties properties, LongSupplier hash) {
+        rows = rows();
+        selection = select(properties, hash);
+    }
+
+    public static TestPlan ofThisBuild() {
+        return new TestPlan(System.getProperties(), SourceHash::value);
+    }
+
+    /** Prints the title of the selection, and then a line for each need of its tests. */
+    public static void main(String[] arguments) {
+        TestPlan plan = ofThisBuild();
+        System.out.println(plan.selection.title + ", source hash " + SourceHash.value());
+        plan.selected().flatMap(row -> row.needs.stream()).distinct().forEach(System.out::println);
+    }
+
+    static List<Row> rows() {
+        try (InputStream file = Objects.requireNonNull(TestPlan.class.getResourceAsStream("/test-plan.txt"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .map(line -> List.of(line.split(" +")))
+                    .map(words -> new Row(words.get(0), words.get(1), words.get(2), words.subList(3, words.size())))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Selection select(Properties properties, LongSupplier hash) {
+        // An IDE sets no tier, and runs what its user selects.
+        String tier = properties.getProperty("tier", "all");
+        String part = properties.getProperty("part");
+        if (tier.equals("short")) {
+            return new Selection("the short tests", UNLISTED::equals);
+        }
+        if (tier.equals("ci")) {
+            List<String> slices = numbers(rows.stream().map(Row::slice));
+            String slice = properties.getProperty("slice", slices.get(Math.floorMod(hash.getAsLong(), slices.size())));
+            return new Selection(
+                    "the short tests, the core and " + title("slice", slice, slices),
+                    row -> List.of(UNLISTED.slice, CORE, slice).contains(row.slice));
+        }
+        return part == null
+                ? new Selection("all tests", row -> true)
+                : new Selection(
+                        title("part", part, numbers(rows.stream().map(Row::part))), row -> row.part.equals(part));
+    }
+
+    private static List<String> numbers(Stream<String> column) {
+        return column.filter(each -> each.matches("\\d+")).distinct().toList();
+    }
+
+    private static String title(String kind, String number, List<String> all) {
+        if (!all.contains(number)) {
+            throw new IllegalArgumentException(
+                    "there is no %s '%s': choose 1 to %d".formatted(kind, number, all.size()));
+        }
+        return "%s %s of %d".formatted(kind, number, all.size());
+    }
+
+    Stream<Row> selected() {
+        return rows.stream().filter(selection.includes);
+    }
+
+    /** Whether this build runs a method. Its own row counts before that of its class. */
+    boolean includesMethod(String testClass, String method) {
+        return selection.includes.test(
+                row(testClass + "#" + method).or(() -> row(testClass)).orElse(UNLISTED));
+    }
+
+    /** Whether this build runs a {@code @TestFactory}. If its faults have rows, one of these must be selected. */
+    boolean includesFactory(String testClass, String method) {
+        List<Row> faults = rows.stream()
+                .filter(row -> row.test.matches(testClass + "#[A-Z_]+"))
+                .toList();
+        return faults.isEmpty()
+                ? includesMethod(testClass, method)
+                : faults.stream().anyMatch(selection.includes);
+    }
+
+    /** Whether this build runs a fault. Each must have a row, so that no new one is forgotten. */
+    public boolean includesFault(Class<?> testClass, Enum<?> fault) {
+        String test = testClass.getSimpleName() + "#" + fault.name();
+        return selection.includes.test(
+                row(test).orElseThrow(() -> new IllegalStateException("add " + test + " to test-plan.txt")));
+    }
+
+    private Optional<Row> row(String test) {
+        return rows.stream().filter(each -> each.test.equals(test)).findFirst();
+    }
+}
