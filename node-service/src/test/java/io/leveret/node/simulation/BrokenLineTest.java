@@ -198,7 +198,7 @@ class BrokenLineTest {
                     "                && ready.deadline() <= clock.currentTimeMillis()\n"
                             + "                && !(isBeforeDelivery",
                     "                && !(isBeforeDelivery",
-                    16),
+                    18),
             new Line(
                     "one message too many is dropped",
                     "broker/queue/MessageRemoval.java",
@@ -222,17 +222,23 @@ class BrokenLineTest {
                     "journal/SegmentStore.java",
                     "            segment.data.force();\n",
                     "",
-                    5),
+                    13),
             new Line("a removed replica stays in the journal", DISK, "            journal.drop(stream);\n", "", 1),
             new Line(
                     "the publish of a settled message that had left memory is forgotten",
                     CORE + "LastingRecords.java",
                     "        if (!paged.isEmpty()) {",
                     "        if (paged.size() > 1_000_000) {",
-                    151));
+                    206));
 
     /** Lines of the replication between two clusters. */
     private static final List<Line> SITE_LINES = List.of(
+            new Line(
+                    "a passive queue accepts publishes",
+                    CORE + "ServedQueue.java",
+                    "core.refuse(message);",
+                    "core.received(message);",
+                    1),
             new Line(
                     "a message that was settled here is not copied again",
                     CORE + "ReplicaState.java",

@@ -7,12 +7,10 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -90,25 +88,6 @@ final class SimulatedMetadata {
 
     static @Nullable ReplicaSet replicas(ClusterImage image, QueueName queue) {
         QueuePlacement placement = image.placement(queue);
-        if (placement == null) {
-            return null;
-        }
-        List<ReplicaSet.Replica> replicas = new ArrayList<>();
-        for (Replica each : placement.replicas()) {
-            ClusterNode node = image.node(each.node());
-            replicas.add(new ReplicaSet.Replica(
-                    node.number(), node.boot(), node.isLive(), each.generation(), each.isInSync(), each.isAbandoned()));
-        }
-        Map<Integer, Long> boots = new HashMap<>();
-        image.nodes().values().forEach(node -> boots.put(node.number(), node.boot()));
-        return new ReplicaSet(
-                placement.incarnation(),
-                placement.epoch(),
-                number(image, placement.leader()),
-                placement.version(),
-                placement.isOpened(),
-                placement.lossyEpoch(),
-                replicas,
-                boots);
+        return placement == null ? null : ReplicaProbe.replicas(image, placement);
     }
 }

@@ -327,7 +327,7 @@ final class SimulatedNode {
         boolean isLeading = replica != null && replica.leader != null && replica.stream.incarnation() == incarnation;
         if (message instanceof OriginMessage.ToLeader origin) {
             if (isLeading) {
-                replica.leader.received(origin);
+                replica.served.received(origin);
             } else {
                 answer(
                         origin.channel(),
@@ -398,7 +398,7 @@ final class SimulatedNode {
             }
             if (replica != null && isReady) {
                 if (replica.leader != null) {
-                    replica.leader.tick(now);
+                    replica.served.tick(now);
                     cluster.mayEndSession(replica.leader);
                 } else if (replica.mirror != null && cluster.random.nextInt(3) == 0) {
                     replica.mirror.tick();

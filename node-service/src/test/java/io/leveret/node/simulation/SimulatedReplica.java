@@ -12,9 +12,9 @@ import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.broker.queue.QueueEnd;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLeader;
+import io.leveret.node.cluster.replication.ReplicaProbe;
 import io.leveret.node.cluster.replication.SharedJournal;
 import io.leveret.node.cluster.replication.core.ChannelKey;
-import io.leveret.node.cluster.replication.core.CopySessions;
 import io.leveret.node.cluster.replication.core.Handover;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderOutput;
@@ -22,8 +22,8 @@ import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.MetadataProposals;
 import io.leveret.node.cluster.replication.core.MirrorCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
+import io.leveret.node.cluster.replication.core.NextLeader;
 import io.leveret.node.cluster.replication.core.OriginMessage;
-import io.leveret.node.cluster.replication.core.PlannedMove;
 import io.leveret.node.cluster.replication.core.QueueMode;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
@@ -31,6 +31,7 @@ import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.core.Seams;
+import io.leveret.node.cluster.replication.core.ServedQueue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,19 +59,14 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     QueueLeader queue;
 
     @Nullable
-    PlannedMove plannedMove;
-
-    @Nullable
-    CopySessions copies;
-
-    /** The node that should lead next. */
-    int wanted = ReplicaSet.NOBODY;
+    ServedQueue served;
 
     long hello;
     ReplicaSet placement;
     /** The real journal, if the node has one. */
     SharedJournal.@Nullable Stream journal;
 
+    private final NextLeader nextLeader = new NextLeader(this);
     private int appended;
     private final int recovered;
     private final Map<MirrorSession, List<ReplicaRecord.Event>> outgoing = new LinkedHashMap<>();
@@ -87,33 +83,24 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     void place(ReplicaSet next) {
         placement = next;
-        if (leader != null && (!leader.placement(next) || next.leader() != node.number)) {
+        if (leader != null && !leader.placement(next)) {
             resign();
         }
-        if (next.leader() == node.number) {
-            if (leader == null && (mirror == null || mirror.epoch() <= next.epoch())) {
-                lead(next);
-            }
-            if (leader != null && copies != null) {
-                serve(leader, queue);
-            }
+        if (leader != null) {
+            served.configure(mode());
+        } else if (next.leader() == node.number) {
+            lead(next);
         } else {
             follow(next);
         }
     }
 
     void resign() {
-        if (queue != null) {
-            queue.close();
-        }
-        if (copies != null) {
-            copies.end();
-        }
-        copies = null;
+        served.end();
+        nextLeader.ended();
+        served = null;
         leader = null;
         queue = null;
-        plannedMove = null;
-        wanted = ReplicaSet.NOBODY;
         outgoing.clear();
         node.consumersLost();
     }
@@ -127,6 +114,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         RunSet delivered = Handover.of(state, next).delivered();
         LeaderCore core = node.cluster.seams.leader(state, next, node.cluster.settings(), this, this);
         leader = core;
+        core.epochBase(replication().epochBase());
         node.cluster.ledger(stream.incarnation()).checkRecovered(node.number, next.epoch(), state);
         queue = new QueueLeader(
                 new QueueLeader.Dependencies(
@@ -139,25 +127,20 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                         node.cluster.deadLetters == null
                                 ? DeadLetterSink.NONE
                                 : node.cluster.deadLetters.sink(this, next.epoch()),
-                        new MessageId(next.epoch(), 0),
+                        state.end(),
                         delivered,
                         this),
                 node.cluster.queueSettings);
-        QueueLeader served = queue;
-        plannedMove = new PlannedMove(core, served, () -> serve(core, served), node.cluster.moveTimes());
-        if (node.cluster.role == SimulatedCluster.Role.SITE) {
-            copies = new CopySessions(core, served, this::readCopies, this::mode);
-            serve(core, served);
-        }
-        core.start();
-        node.executor.execute(queue::start);
+        served = new ServedQueue(core, queue, this::readCopies, mode(), node.cluster.moveTimes(), () -> false);
+        served.start(false);
+    }
+
+    private Replication replication() {
+        return node.cluster.metadata.image(node.applied).definitions().replication(SimulatedCluster.QUEUE.vhost());
     }
 
     private QueueMode mode() {
-        return node.cluster.metadata.image(node.applied).definitions().role(SimulatedCluster.QUEUE.vhost())
-                        == Replication.Role.PASSIVE
-                ? QueueMode.PASSIVE
-                : QueueMode.SERVING;
+        return ReplicaProbe.mode(replication().role());
     }
 
     @Override
@@ -170,35 +153,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         throw new IllegalStateException("queues do not expire here");
     }
 
-    private void serve(LeaderCore core, QueueLeader served) {
-        if (plannedMove != null) {
-            core.refusePublishes(!plannedMove.mayPublish());
-            if (plannedMove.mayDeliver() && mode() == QueueMode.SERVING) {
-                served.resume();
-            } else {
-                served.pause();
-            }
-        }
-    }
-
     /** The placement controller asks for another leader. */
     void beginMove(int to) {
-        if (plannedMove != null) {
-            wanted = to;
-            plannedMove.begin(node.cluster.now(), false);
-        }
-    }
-
-    private void goOnHandingOver(LeaderCore core) {
-        PlannedMove now = plannedMove;
-        if (now != null && now.isUnderWay()) {
-            ReplicaSet.Replica to = placement.replica(wanted);
-            boolean isPossible = to != null && to.isInSync() && to.isLive() && wanted != node.number;
-            if (now.advance(node.cluster.now(), isPossible)) {
-                node.cluster.coverage.handedOver++;
-                node.proposeMove(stream.incarnation(), wanted, core.epoch(), placement.version());
-            }
-        }
+        nextLeader.to(served.plannedMove(), to, node.cluster.now());
     }
 
     private MessageId append(LeaderCore core, QueueEvent event) {
@@ -229,16 +186,13 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     void endBatch() {
         LeaderCore core = leader;
         if (core != null) {
-            core.advance();
-            queue.committed(
-                    node.cluster.deadLetters != null && node.cluster.deadLetters.isToldAtOnce
-                            ? state.end()
-                            : core.durable(),
-                    state.end());
-            if (copies != null) {
-                copies.endOfBatch();
+            served.endOfBatch();
+            if (node.cluster.deadLetters != null && node.cluster.deadLetters.isToldAtOnce) {
+                queue.committed(state.end(), state.end());
             }
-            goOnHandingOver(core);
+            if (served.plannedMove().isUnderWay()) {
+                nextLeader.advance(served.plannedMove(), node.cluster.now());
+            }
             flushStreams(core);
             node.cluster.ledger(stream.incarnation()).transientDuplicates(Seams.transientDuplicates(state));
             node.cluster.ledger(stream.incarnation()).committed(core.epoch(), state, core.committed(), core.durable());
@@ -412,7 +366,14 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     @Override
     public @Nullable MessageId accept(Message message, @Nullable Origin origin, long floor, boolean isResent) {
-        return queue == null || mode() == QueueMode.PASSIVE ? null : queue.publish(message, origin, floor, isResent);
+        checkNotPassive("accepts");
+        return queue.publish(message, origin, floor, isResent);
+    }
+
+    private void checkNotPassive(String act) {
+        if (replication().role() == Replication.Role.PASSIVE) {
+            throw new Violation("I12 a passive queue " + act + " a publish, which must wait at its origin");
+        }
     }
 
     @Override
@@ -444,6 +405,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (isConfirmed) {
             node.cluster.ledger(stream.incarnation()).answering(channel, from, to, placement);
         } else {
+            checkNotPassive("nacks");
             boolean isEnough = placement.replicas().stream()
                             .filter(ReplicaSet.Replica::isInSync)
                             .count()
@@ -472,6 +434,12 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     public void proposeShrink(int mirrorNode, long epoch) {
         node.cluster.coverage.late++;
         node.proposeShrink(stream.incarnation(), mirrorNode, epoch);
+    }
+
+    @Override
+    public void proposeMove(int to, long epoch, long version) {
+        node.cluster.coverage.handedOver++;
+        node.proposeMove(stream.incarnation(), to, epoch, version);
     }
 
     @Override

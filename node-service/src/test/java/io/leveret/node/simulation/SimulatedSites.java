@@ -71,11 +71,24 @@ final class SimulatedSites implements VhostCopy.Sites {
         for (int step = 0; step < 200; step++) {
             active.step();
         }
-        if (random.nextBoolean()) {
-            rest(true);
-            return;
+        if (!random.nextBoolean()) {
+            failOver();
         }
+        rest(true);
+        publishToPassive();
+    }
 
+    /** As dead letters do around a promotion. This comes last, because the publishes stay unanswered. */
+    private void publishToPassive() {
+        for (SimulatedNode each : passive.nodes) {
+            each.inBatch(() -> each.client().publish(passive.now()));
+        }
+        for (int step = 0; step < ANSWER_STEPS; step++) {
+            passive.step();
+        }
+    }
+
+    private void failOver() {
         rest(false);
         SimulatedCluster promoted = passive;
         passive = active;
@@ -95,7 +108,6 @@ final class SimulatedSites implements VhostCopy.Sites {
         }
         isFaulty = true;
         roundsWithFaults();
-        rest(true);
     }
 
     /** The clients of a cluster that was passive stay away: the ledger knows only the messages of its own. */
@@ -280,7 +292,7 @@ final class SimulatedSites implements VhostCopy.Sites {
             CopyCodec.write(asked, call);
             // A small budget makes a backlog of a few messages.
             AtomicLong budget = new AtomicLong(random.nextInt(2_000));
-            leader.node.inBatch(() -> leader.copies.call(
+            leader.node.inBatch(() -> leader.served.copy(
                     CopyCodec.readCall(new RecordReader(asked.toByteArray())), budget, cluster.now(), answer -> {
                         RecordWriter out = new RecordWriter();
                         CopyCodec.write(out, answer);

@@ -45,6 +45,14 @@ final class LeaderProposals implements MetadataProposals {
     }
 
     @Override
+    public void proposeMove(int node, long epoch, long version) {
+        NodeName name = context.numbers().name(node);
+        if (name != null) {
+            context.proposals.move(incarnation, name, epoch, version);
+        }
+    }
+
+    @Override
     public void proposeMergeDone(int node, long epoch, long version) {
         NodeName name = context.numbers().name(node);
         if (name != null) {

@@ -22,7 +22,6 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.cluster.replication.core.CopyCall;
-import io.leveret.node.cluster.replication.core.CopySessions;
 import io.leveret.node.cluster.replication.core.Handover;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.LeaderOutput;
@@ -34,6 +33,7 @@ import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaRecord;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
 import io.leveret.node.cluster.replication.core.ReplicaState;
+import io.leveret.node.cluster.replication.core.ServedQueue;
 import io.leveret.node.runtime.Cancellable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,9 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One leadership of one queue on this node. It connects a {@link LeaderCore}, which replicates the log to the mirrors,
- * with a {@link QueueLeader}, which serves publishers and consumers. Metadata begins it and ends it. Owned by the
- * queue's executor.
+ * One leadership of one queue on this node. It connects a {@link ServedQueue} to the journal, the links and the metadata,
+ * which begins it and ends it. Owned by the queue's executor.
  */
 public final class Leadership implements LeaderOutput, QueueEnd {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
@@ -69,7 +68,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final MirrorWindows windows;
     private final MirrorStreams streams;
     private final BackfillReader backfill;
-    private final PlannedMove plannedMove;
+    private final ServedQueue served;
     private final LostBodies lost;
     private final CommitWatch commits;
 
@@ -83,12 +82,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     private @Nullable ConfirmTrace trace;
 
-    /** Null until a replication link calls. */
-    private @Nullable CopySessions copies;
-
-    private QueueMode mode;
     private boolean isEnded;
-    private boolean isPaused;
     private boolean isEnding;
     private boolean isConsumerLost;
 
@@ -96,7 +90,6 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         this.replica = replica;
         this.context = replica.context();
         this.disk = replica.disk();
-        this.mode = policy.mode();
         this.windows = new MirrorWindows(context.unanswered);
         this.streams = new MirrorStreams(replica.links(), windows);
         this.backfill = new BackfillReader(replica);
@@ -130,14 +123,20 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 policy.queue());
         this.restores = new Restores(core, queue, policy.queue());
         this.lost = new LostBodies(replica, core, this);
-        this.plannedMove = new PlannedMove(core, queue, this::serve, PlannedMove.USUAL);
+        this.served = new ServedQueue(
+                core,
+                queue,
+                (wanted, read) ->
+                        disk.readCopies(wanted, found -> replica.executor().run(() -> read.accept(found))),
+                policy.mode(),
+                PlannedMove.USUAL,
+                () -> context.deliveredAtStop.isNoted(replica.generation()));
         this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
     }
 
     void start() {
         restores.start();
-        core.start();
-        queue.start();
+        served.start(context.isPaused());
     }
 
     public long epoch() {
@@ -165,23 +164,15 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
         restores.configure(policy.queue());
-        if (mode != policy.mode()) {
-            mode = policy.mode();
-            serve();
-        }
+        served.configure(policy.mode());
     }
 
-    /** A nack from a passive queue would drop the dead letters of a queue that has learnt of a promotion first. */
     void received(OriginMessage.ToLeader message) {
-        if (mode == QueueMode.PASSIVE) {
-            core.refuse(message);
-        } else {
-            core.received(message);
-        }
+        served.received(message);
     }
 
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
-        if (mode == QueueMode.SERVING) {
+        if (served.mode() == QueueMode.SERVING) {
             restores.put(page, answer);
             replica.batchEnd().plan();
         } else {
@@ -190,17 +181,9 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         }
     }
 
-    /** See {@link CopySessions#call}. */
+    /** See {@link ServedQueue#copy}. */
     void copy(CopyCall call, AtomicLong budget, Consumer<CopyAnswer> then) {
-        if (copies == null) {
-            copies = new CopySessions(
-                    core,
-                    queue,
-                    (wanted, read) ->
-                            disk.readCopies(wanted, found -> replica.executor().run(() -> read.accept(found))),
-                    () -> mode);
-        }
-        copies.call(call, budget, context.clock.nanoTime(), then);
+        served.copy(call, budget, context.clock.nanoTime(), then);
         if (call instanceof CopyCall.Put) {
             replica.batchEnd().plan();
         }
@@ -208,15 +191,11 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
     void endOfBatch() {
-        core.advance();
+        served.endOfBatch();
         if (trace != null) {
             trace.look();
         }
-        queue.committed(core.durable(), core.state().end());
         restores.endOfBatch();
-        if (copies != null) {
-            copies.endOfBatch();
-        }
         if (isUrgent) {
             isUrgent = false;
             streams.flush(core);
@@ -240,11 +219,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     }
 
     void tick(long nowNanos) {
-        core.tick(nowNanos);
+        served.tick(nowNanos);
         backfill.retry();
-        if (copies != null) {
-            copies.tick(nowNanos);
-        }
         watchCommits(nowNanos);
     }
 
@@ -317,30 +293,17 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     /** The node has no majority, or has it again. */
     void pause(boolean isPausedNow) {
-        isPaused = isPausedNow;
-        serve();
+        served.pause(isPausedNow);
     }
 
     /** See {@link DeliveredAtStop}. */
     void endDeliveries() {
         context.deliveredAtStop.note(replica.generation(), epoch(), queue.delivered());
-        serve();
-    }
-
-    private void serve() {
-        core.refusePublishes(isPaused || !plannedMove.mayPublish());
-        if (isPaused
-                || mode != QueueMode.SERVING
-                || !plannedMove.mayDeliver()
-                || context.deliveredAtStop.isNoted(replica.generation())) {
-            queue.pause();
-        } else {
-            queue.resume();
-        }
+        served.serve();
     }
 
     PlannedMove plannedMove() {
-        return plannedMove;
+        return served.plannedMove();
     }
 
     /** The mirror on that node is broken. This leader is in service, so an empty replica may take its place. */
@@ -365,13 +328,10 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         if (trace != null) {
             trace.end();
         }
-        if (copies != null) {
-            copies.end();
-        }
         restores.end();
         lost.close();
         windows.close();
-        queue.close();
+        served.end();
         backfill.close();
     }
 
@@ -399,7 +359,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     @Override
     public void lastConsumerLeft() {
         // A switchover disconnects the consumers, and they return at the other cluster.
-        if (!replica.isAutoDelete() || mode != QueueMode.SERVING) {
+        if (!replica.isAutoDelete() || served.mode() != QueueMode.SERVING) {
             return;
         }
         if (isConsumerLost) {

@@ -6,6 +6,7 @@ import io.leveret.node.broker.queue.BodyReader;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.replication.core.LeaderCore;
+import io.leveret.node.cluster.replication.core.NextLeader;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.cluster.replication.core.ReplicaMessage;
 import io.leveret.node.cluster.replication.core.ReplicaSet;
@@ -86,7 +87,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 peers,
                 new BatchEnd(executor, this::endOfBatch));
         this.bodies = new BodyTrim(parts, policy);
-        this.nextLeader = new NextLeader(content.incarnation(), context, peers);
+        this.nextLeader = new NextLeader(new LeaderProposals(content.incarnation(), context));
         this.outage = new ReplicaRebuild(content.name(), content.incarnation(), content.generation(), context, peers);
         if (!content.isRecovered()) {
             executor.execute(disk::begin);
@@ -190,7 +191,6 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         leadership = started;
         isLeading = true;
         started.start();
-        started.pause(parts.context().isPaused());
     }
 
     private void stopLeading(Leadership ended) {
@@ -268,8 +268,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     /** The node stops: moves the leadership to another member of the in-sync set, if there is one. */
     void moveAway() {
-        if (leadership != null && !parts.peers().inSync().isEmpty()) {
-            nextLeader.stop(leadership.plannedMove());
+        if (leadership != null) {
+            nextLeader.stop(leadership.plannedMove(), parts.context().clock.nanoTime());
             parts.batchEnd().plan();
         }
     }
@@ -277,8 +277,11 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     /** Moves the leadership of that epoch to another member of the in-sync set. */
     void moveTo(NodeName to, long epoch) {
         Leadership leading = leading(epoch);
-        if (leading != null && parts.peers().inSync().contains(to)) {
-            nextLeader.to(leading.plannedMove(), to);
+        if (leading != null) {
+            nextLeader.to(
+                    leading.plannedMove(),
+                    parts.context().numbers().number(to),
+                    parts.context().clock.nanoTime());
             parts.batchEnd().plan();
         }
     }
@@ -382,7 +385,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             leadership.core().holdTransientAnswers(isPagingBehind);
             leadership.endOfBatch();
             if (leadership.plannedMove().isUnderWay()) {
-                nextLeader.advance(leadership.plannedMove(), leadership.epoch());
+                nextLeader.advance(
+                        leadership.plannedMove(), parts.context().clock.nanoTime());
             }
         } else if (mirroring != null && !isPagingBehind) {
             mirroring.endOfBatch();

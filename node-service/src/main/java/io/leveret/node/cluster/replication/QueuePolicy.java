@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
     /** The same in a vhost with this role. */
     QueuePolicy in(Replication.Role role) {
-        return new QueuePolicy(
-                queue,
-                replication,
-                isLazy,
-                switch (role) {
-                    case ACTIVE -> QueueMode.SERVING;
-                    case YIELDING -> QueueMode.PAUSED;
-                    case PASSIVE -> QueueMode.PASSIVE;
-                });
+        return new QueuePolicy(queue, replication, isLazy, modeOf(role));
+    }
+
+    static QueueMode modeOf(Replication.Role role) {
+        return switch (role) {
+            case ACTIVE -> QueueMode.SERVING;
+            case YIELDING -> QueueMode.PAUSED;
+            case PASSIVE -> QueueMode.PASSIVE;
+        };
     }
 
     /** @param nodes the number of nodes that hold queues, running or not */

@@ -47,11 +47,6 @@ final class ReplicaPeers {
                 && placement.replicas().stream().anyMatch(each -> each.node() == context.self() && each.isInSync());
     }
 
-    /** The version of the placement, or 0 before the first one is known. */
-    long version() {
-        return placement == null ? 0 : placement.version();
-    }
-
     /** The nodes that are up and have a replica. */
     List<NodeName> live() {
         return live(each -> true);

@@ -1,18 +1,31 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.BodyReader;
 import io.leveret.node.broker.queue.LiveMessage;
 import io.leveret.node.broker.queue.LiveMessages;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.core.QueueMode;
+import io.leveret.node.cluster.replication.core.ReplicaSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Gives tests of other packages access to a replica. Called on the replica's executor. */
+/** Gives tests of other packages access to a replica and its view of the metadata. Called on the replica's executor. */
 public final class ReplicaProbe {
     private ReplicaProbe() {}
+
+    public static ReplicaSet replicas(ClusterImage image, QueuePlacement placement) {
+        return new ReplicaSets(image).of(placement);
+    }
+
+    public static QueueMode mode(Replication.Role role) {
+        return QueuePolicy.modeOf(role);
+    }
 
     /** The number of messages that the replica holds. */
     public static long held(LocalReplica replica) {

@@ -46,7 +46,7 @@ public final class CopySessions {
     private @Nullable CopyIntake intake;
     private boolean isEnded;
 
-    public CopySessions(LeaderCore core, QueueLeader queue, Reader reader, Supplier<QueueMode> mode) {
+    CopySessions(LeaderCore core, QueueLeader queue, Reader reader, Supplier<QueueMode> mode) {
         this.core = core;
         this.log = core.log();
         this.queue = queue;
@@ -68,7 +68,7 @@ public final class CopySessions {
      * @param budget the bytes that all queues of the node may still send for this request
      * @param then gets the answer once, in this call or later
      */
-    public void call(CopyCall call, AtomicLong budget, long nowNanos, Consumer<CopyAnswer> then) {
+    void call(CopyCall call, AtomicLong budget, long nowNanos, Consumer<CopyAnswer> then) {
         if (!isSettledIn()) {
             then.accept(new CopyAnswer.Refused("its leader is changing, or has no majority"));
         } else if (call instanceof CopyCall.Survey survey) {
@@ -187,14 +187,14 @@ public final class CopySessions {
     }
 
     /** Answers the puts that are on all needed disks. */
-    public void endOfBatch() {
+    void endOfBatch() {
         while (!unstored.isEmpty() && unstored.element().point.compareTo(log.durable()) <= 0) {
             unstored.remove().then.accept(new CopyAnswer.Stored());
         }
     }
 
     /** Forgets the sessions of links that have gone. */
-    public void tick(long nowNanos) {
+    void tick(long nowNanos) {
         feeds.values().removeIf(each -> each.isOver() || nowNanos - each.usedAtNanos > IDLE_NANOS_MAX);
         if (intake != null && nowNanos - intake.usedAtNanos > IDLE_NANOS_MAX) {
             intake = null;
@@ -202,7 +202,7 @@ public final class CopySessions {
     }
 
     /** The leadership is over. */
-    public void end() {
+    void end() {
         isEnded = true;
         unstored.forEach(each -> each.then.accept(new CopyAnswer.Ended()));
         unstored.clear();

@@ -184,7 +184,7 @@ public final class LeaderCore implements QueueLog {
      * Refuses a message and ends its session, or a later publish of the session could be accepted before this one. The
      * origin keeps what is unanswered, and tries again.
      */
-    public void refuse(OriginMessage.ToLeader message) {
+    void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = origins.get(key);
         if (channel != null && channel.session == message.session()) {
@@ -413,7 +413,7 @@ public final class LeaderCore implements QueueLog {
     }
 
     /** Refuses new publishes, or takes them again. Their origins keep what is refused. */
-    public void refusePublishes(boolean isRefusingNow) {
+    void refusePublishes(boolean isRefusingNow) {
         isRefusing = isRefusingNow;
     }
 

@@ -19,6 +19,9 @@ public interface MetadataProposals {
     /** The mirror on this node leaves the in-sync set. */
     void proposeShrink(int node, long epoch);
 
+    /** The mirror on this node takes over in a planned move. */
+    void proposeMove(int node, long epoch, long version);
+
     /** The replica on this node has nothing more that the leader lacks: it is no longer abandoned. */
     void proposeMergeDone(int node, long epoch, long version);
 }

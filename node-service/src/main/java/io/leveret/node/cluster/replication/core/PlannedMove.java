@@ -69,7 +69,7 @@ public final class PlannedMove {
     }
 
     /** @param served called when {@link #mayDeliver} or {@link #mayPublish} changes */
-    public PlannedMove(LeaderCore core, QueueLeader queue, Runnable served, Times times) {
+    PlannedMove(LeaderCore core, QueueLeader queue, Runnable served, Times times) {
         this.core = core;
         this.queue = queue;
         this.served = served;
@@ -82,7 +82,7 @@ public final class PlannedMove {
      *
      * @param isForGoodNow whether the node stops: then the move is not given up after a time
      */
-    public void begin(long nowNanos, boolean isForGoodNow) {
+    void begin(long nowNanos, boolean isForGoodNow) {
         isForGood |= isForGoodNow;
         if (phase == Phase.IDLE || phase == Phase.CANCELLING) {
             phase = Phase.DRAINING;
@@ -91,16 +91,20 @@ public final class PlannedMove {
         }
     }
 
+    ReplicaSet placement() {
+        return core.log().placement();
+    }
+
     /** Whether a move has begun, and was not given up. */
     public boolean isUnderWay() {
         return phase != Phase.IDLE;
     }
 
-    public boolean mayDeliver() {
+    boolean mayDeliver() {
         return phase == Phase.IDLE || (phase == Phase.ANNOUNCED && !rules.has(Rule.MOVE_STOPS_DELIVERIES));
     }
 
-    public boolean mayPublish() {
+    boolean mayPublish() {
         return phase != Phase.ANNOUNCED;
     }
 
@@ -110,7 +114,7 @@ public final class PlannedMove {
      * @param isPossible whether another member of the in-sync set could lead
      * @return whether the leadership may be moved now
      */
-    public boolean advance(long nowNanos, boolean isPossible) {
+    boolean advance(long nowNanos, boolean isPossible) {
         long past = nowNanos - since;
         if (phase == Phase.DRAINING && (queue.counts().unacked() == 0 || past >= times.drainNanos())) {
             phase = Phase.ANNOUNCED;

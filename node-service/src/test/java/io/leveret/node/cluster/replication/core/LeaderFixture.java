@@ -224,6 +224,11 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
+    public void proposeMove(int node, long epoch, long version) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void proposeMergeDone(int node, long epoch, long version) {
         log.add("merged " + node);
     }
