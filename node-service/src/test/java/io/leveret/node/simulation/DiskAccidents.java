@@ -125,6 +125,8 @@ final class DiskAccidents {
                 case DELETE -> {
                     if (messages(node, each) > 0) {
                         deleted(node, each);
+                    } else {
+                        cluster.ledger(each.incarnation()).discarded(node.recoveredStates.get(each));
                     }
                     node.disk.delete(each);
                     node.recoveredStates.remove(each);

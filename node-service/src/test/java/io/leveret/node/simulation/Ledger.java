@@ -47,6 +47,9 @@ final class Ledger {
     /** By message that a leader dropped by itself: the events that did so. */
     private final Map<Origin, List<MessageId>> dropped = new HashMap<>();
 
+    /** Dropped according to a replica that is gone, so that the last leader need not know of it. */
+    private final Set<Origin> droppedEarlier = new HashSet<>();
+
     private final RunSet expired = new RunSet();
     private final List<MessageId> purges = new ArrayList<>();
     /** Messages whose record was damaged on some disk. */
@@ -140,9 +143,14 @@ final class Ledger {
         damaged.add(message);
     }
 
-    /** A disk was set back to a snapshot. If it is the only holder, it leads without the acks that it has lost. */
+    /** A disk was set back to a snapshot. If it is the only holder, it leads without the acks and drops that it has lost. */
     void setBack() {
         isSetBack = true;
+    }
+
+    /** A returning node deletes an empty replica without a merge. */
+    void discarded(ReplicaState empty) {
+        ids.keySet().stream().filter(each -> isDropped(each, empty)).forEach(droppedEarlier::add);
     }
 
     /** A leader appended an event. */
@@ -286,6 +294,9 @@ final class Ledger {
         for (long number = from; number <= to; number++) {
             Origin message = origin(channel, number);
             refused.add(message);
+            if (message.isDeadLetter() && hasLossySource.test(message)) {
+                continue;
+            }
             for (MessageId id : state == null || damaged.contains(message)
                     ? List.<MessageId>of()
                     : ids.getOrDefault(message, List.of())) {
@@ -407,12 +418,22 @@ final class Ledger {
         }
         boolean isExcused = lossy.stream()
                 .anyMatch(each -> (isSetBack || excuses.contains(each.kind()))
-                        && acknowledged < each.epoch()
+                        && (acknowledged < each.epoch() || mayInheritTwice(origin, each))
                         && each.epoch() <= epoch);
         if (!isExcused) {
             throw new Violation(
                     "I5 " + origin + " delivered in epoch " + epoch + ", its ack was committed in " + acknowledged);
         }
+    }
+
+    /** A leader that was set back accepts a resend anew. A replica that is promoted before it is in sync may have both ids. */
+    private boolean mayInheritTwice(Origin message, Lossy promotion) {
+        return isSetBack
+                && promotion.kind() != Promotion.Kind.RECOVERED
+                && ids.get(message).stream()
+                                .filter(id -> id.epoch() < promotion.epoch())
+                                .count()
+                        > 1;
     }
 
     private boolean isHeld(Origin message, ReplicaState state) {
@@ -472,6 +493,8 @@ final class Ledger {
             if (isHeld(message, leader)
                     || acked.contains(message)
                     || damaged.contains(message)
+                    || droppedEarlier.contains(message)
+                    || (isSetBack && dropped.containsKey(message))
                     || isDropped(message, leader)) {
                 return;
             }

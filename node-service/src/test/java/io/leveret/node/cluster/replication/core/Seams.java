@@ -194,8 +194,13 @@ public final class Seams {
      */
     public @Nullable String differenceAfterRestart(
             ReplicaState found, List<byte[]> records, Predicate<MessageId> isLasting, Predicate<Origin> isAnswered) {
+        ReplicaState replayed = recover(null, 0, records);
+        // Lost records that end with a purge leave no other trace.
+        if (found.end().compareTo(replayed.end()) < 0) {
+            return "ends at " + found.end() + ", by its records at " + replayed.end();
+        }
         String is = messages(found);
-        String should = messages(recover(null, 0, records));
+        String should = messages(replayed);
         return is.equals(should)
                 ? differenceFromJournal(found, null, 0, records, isLasting, isAnswered)
                 : is + ", by its records " + should;
