@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * The memory of a node's process after a garbage collection.
@@ -33,16 +31,7 @@ public record Footprint(long heapBytes, long residentBytes) {
         return new Footprint((long) (kilobytes * 1024), resident(pid));
     }
 
-    /** Runs a garbage collection and counts the objects of each Leveret class that are left. */
-    static Map<String, Long> objects(long pid) throws Exception {
-        return run("jcmd", String.valueOf(pid), "GC.class_histogram")
-                .lines()
-                .map(line -> line.strip().split("\\s+"))
-                .filter(words -> words.length > 3 && words[3].startsWith("io.leveret."))
-                .collect(Collectors.toMap(words -> words[3], words -> Long.parseLong(words[1]), Long::sum));
-    }
-
-    private static long resident(long pid) throws Exception {
+    static long resident(long pid) throws Exception {
         return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
                 .filter(line -> line.startsWith("VmRSS:"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)
@@ -50,7 +39,7 @@ public record Footprint(long heapBytes, long residentBytes) {
                 .orElseThrow();
     }
 
-    private static String run(String tool, String... words) throws Exception {
+    static String run(String tool, String... words) throws Exception {
         String[] command = new String[words.length + 1];
         command[0] = Path.of(System.getProperty("java.home"), "bin", tool).toString();
         System.arraycopy(words, 0, command, 1, words.length);

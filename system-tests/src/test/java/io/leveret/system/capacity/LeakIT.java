@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -73,17 +72,15 @@ class LeakIT {
     }
 
     /** The memory, the file handles and the number of objects of each class of a node. */
-    private record Held(long heapBytes, long handles, Map<String, Long> objects) {
+    private record Held(long heapBytes, long handles, ClassHistogram objects) {
         static Held of(long pid) throws Exception {
-            return new Held(Footprint.of(pid).heapBytes(), handles(pid), Footprint.objects(pid));
+            return new Held(Footprint.of(pid).heapBytes(), handles(pid), ClassHistogram.of(pid));
         }
 
         /** The classes of which there are many more objects than before, with the growth. */
         Map<String, Long> grownSince(Held before) {
-            Map<String, Long> grown = new TreeMap<>(objects);
-            grown.replaceAll((name, count) -> count - before.objects.getOrDefault(name, 0L));
-            grown.keySet().removeIf(name -> name.matches(REMEMBERED));
-            grown.values().removeIf(growth -> growth <= OBJECTS_GROWTH_MAX);
+            Map<String, Long> grown = objects.grownSince(before.objects, OBJECTS_GROWTH_MAX);
+            grown.keySet().removeIf(name -> !name.startsWith("io.leveret.") || name.matches(REMEMBERED));
             return grown;
         }
 

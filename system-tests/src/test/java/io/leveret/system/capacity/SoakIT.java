@@ -41,8 +41,11 @@ class SoakIT {
     private static final int UNCONFIRMED_MAX = 4_000;
     private static final int FULL = 100;
     private static final long MIB = 1 << 20;
-    /** How much more memory may be in use at the end than in the middle. */
-    private static final long HEAP_GROWTH_MAX = 16 * MIB;
+    /** No more than the bodies sent after the warm-up. Buffers and statistics grow by up to about 700 KB. */
+    private static final long HEAP_GROWTH_MAX = Math.min(16 * MIB, (long) MESSAGES * BODY_BYTES * 3 / 4);
+
+    /** For each class. After the warm-up, a node that takes part handles at least 3/8 of the messages. */
+    private static final long OBJECTS_GROWTH_MAX = MESSAGES / 4;
 
     private static final long RESIDENT_GROWTH_MAX = 96 * MIB;
     private static final Duration MINUTES = Duration.ofMinutes(30);
@@ -63,29 +66,36 @@ class SoakIT {
         }
     }
 
-    private static List<Footprint> footprints(String when) throws Exception {
-        List<Footprint> all = new ArrayList<>();
+    private record Memory(ClassHistogram heap, long residentBytes) {}
+
+    private static List<Memory> measure() throws Exception {
+        List<Memory> all = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
-            all.add(Footprint.of(cluster.pid(node)));
+            all.add(new Memory(ClassHistogram.of(cluster.pid(node)), Footprint.resident(cluster.pid(node))));
         }
-        System.out.printf("%s: %s%n", when, all);
         return all;
     }
 
     /** Waits, because timers keep deleted objects in memory until they fire, which takes a minute at most. */
-    private static void awaitFlat(List<Footprint> before, String when) {
+    private static void awaitFlat(List<Memory> before) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(120))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(5))
-                .untilAsserted(() -> checkFlat(before, footprints(when)));
+                .untilAsserted(() -> checkFlat(before, measure()));
     }
 
-    private static void checkFlat(List<Footprint> before, List<Footprint> after) {
+    private static void checkFlat(List<Memory> before, List<Memory> after) {
         for (int i = 0; i < before.size(); i++) {
-            assertThat(after.get(i).heapBytes())
-                    .as("heap of node %d", i + 1)
-                    .isLessThan(before.get(i).heapBytes() + HEAP_GROWTH_MAX);
+            ClassHistogram then = before.get(i).heap();
+            ClassHistogram now = after.get(i).heap();
+            long growth = now.bytes() - then.bytes();
+            System.out.printf(
+                    "node %d: %+,d bytes, %s%n", i + 1, growth, now.grownSince(then, OBJECTS_GROWTH_MAX / 10));
+            assertThat(now.grownSince(then, OBJECTS_GROWTH_MAX))
+                    .as("objects that stay on node %d", i + 1)
+                    .isEmpty();
+            assertThat(growth).as("heap growth of node %d", i + 1).isLessThan(HEAP_GROWTH_MAX);
             assertThat(after.get(i).residentBytes())
                     .as("resident memory of node %d", i + 1)
                     .isLessThan(before.get(i).residentBytes() + RESIDENT_GROWTH_MAX);
@@ -154,7 +164,7 @@ class SoakIT {
                 "{\"ha-mode\":\"all\",\"max-length\":" + FULL + ",\"overflow\":\"reject-publish\"}");
         declare("soak.full", Map.of());
         cluster.awaitInSync("soak.full", 2);
-        List<Footprint> before = new ArrayList<>();
+        List<Memory> before = new ArrayList<>();
         long begin = System.nanoTime();
         try (Publisher here = new Publisher(cluster.leader("soak.full"));
                 Publisher elsewhere = new Publisher(cluster.leader("soak.full") % 3 + 1)) {
@@ -168,7 +178,7 @@ class SoakIT {
                 here.publish("soak.full", from, to);
                 other.get(10, TimeUnit.MINUTES);
                 if (part == 0) {
-                    before = footprints("a quarter rejected");
+                    before = measure();
                 }
             }
             System.out.println("rejected " + rate(2 * half, begin));
@@ -177,7 +187,7 @@ class SoakIT {
             assertThat(here.acked).hasValue(FULL);
             assertThat(elsewhere.acked).hasValue(0);
         }
-        awaitFlat(before, "all rejected");
+        awaitFlat(before);
         List<Integer> held = drain("soak.full", FULL);
         for (int i = 0; i < FULL; i++) {
             assertThat(held.get(i)).isEqualTo(i);
@@ -213,24 +223,23 @@ class SoakIT {
         cluster.awaitInSync(target, 2);
         long begin = System.nanoTime();
         try (Publisher publisher = new Publisher(2)) {
-            // After this warm-up the memory should not grow any more.
+            // After this warm-up the memory should not grow any more. Messages left in the queue would hide a leak.
             publisher.publish(name + ".source", 0, MESSAGES / 10);
-            awaitCount(target, MESSAGES / 10);
-            List<Footprint> before = footprints("a tenth dead-lettered");
+            List<Integer> all = drain(target, MESSAGES / 10);
+            List<Memory> before = measure();
             publisher.publish(name + ".source", MESSAGES / 10, MESSAGES);
             System.out.println("published " + rate(MESSAGES, begin));
             assertThat(publisher.acked).hasValue(MESSAGES);
-            awaitCount(target, MESSAGES);
+            awaitCount(target, MESSAGES - all.size());
             System.out.println("dead-lettered " + rate(MESSAGES, begin));
             awaitCount(name + ".source", 0);
-            footprints("all dead-lettered");
-            List<Integer> all = drain(target, MESSAGES);
+            all.addAll(drain(target, MESSAGES - all.size()));
             BitSet seen = new BitSet();
             all.forEach(seen::set);
             assertThat(all).as("messages in the target").hasSize(MESSAGES);
             assertThat(seen.cardinality()).as("different messages").isEqualTo(MESSAGES);
             System.out.println("drained " + rate(MESSAGES, begin));
-            awaitFlat(before, "all drained");
+            awaitFlat(before);
         }
     }
 

@@ -1,0 +1,39 @@
+package io.leveret.system.capacity;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The live objects of a process. They are counted in the pause of a full collection, so unlike a {@link Footprint} they
+ * include nothing that was allocated since.
+ *
+ * @param objects their number, by class name
+ */
+record ClassHistogram(Map<String, Long> objects, long bytes) {
+    static ClassHistogram of(long pid) throws Exception {
+        Map<String, Long> objects = new HashMap<>();
+        long bytes = 0;
+        for (String line : Footprint.run("jcmd", String.valueOf(pid), "GC.class_histogram")
+                .lines()
+                .toList()) {
+            String[] words = line.strip().split("\\s+", -1);
+            if (words.length > 3 && words[0].matches("\\d+:")) {
+                objects.merge(words[3], Long.parseLong(words[1]), Long::sum);
+                bytes += Long.parseLong(words[2]);
+            }
+        }
+        if (objects.isEmpty()) {
+            throw new IllegalStateException("jcmd printed no histogram of process " + pid);
+        }
+        return new ClassHistogram(objects, bytes);
+    }
+
+    /** The classes that have gained more objects than allowed, with their growth. */
+    Map<String, Long> grownSince(ClassHistogram before, long allowed) {
+        Map<String, Long> grown = new TreeMap<>(objects);
+        grown.replaceAll((name, count) -> count - before.objects.getOrDefault(name, 0L));
+        grown.values().removeIf(growth -> growth <= allowed);
+        return grown;
+    }
+}
