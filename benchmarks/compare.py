@@ -148,8 +148,8 @@ def declaration(cluster: Cluster) -> float:
     return millis
 
 
-def stream(cluster: Cluster, seconds: int) -> list[dict[str, str]]:
-    """Runs a publisher at the leader and a consumer on another node. Returns the consumer's figures for each second."""
+def stream(cluster: Cluster, seconds: int, consumer_node: int = 1) -> list[dict[str, str]]:
+    """Runs a publisher at the leader, which is node 0, and a consumer. Returns the consumer's figures for each second."""
     def start(node: int, *options: str) -> subprocess.Popen[bytes]:
         return subprocess.Popen(
             [*JAVA, "-cp", sys.argv[1], "com.rabbitmq.perf.PerfTest",
@@ -159,7 +159,7 @@ def stream(cluster: Cluster, seconds: int) -> list[dict[str, str]]:
 
     with cluster.queue(), tempfile.TemporaryDirectory() as folder:
         figures = Path(folder, "figures.csv")
-        for each in [start(1, "-x", "0", "-y", "1", "-q", "200", "-A", "50", "-o", str(figures)),
+        for each in [start(consumer_node, "-x", "0", "-y", "1", "-q", "200", "-A", "50", "-o", str(figures)),
                      start(0, "-x", "1", "-y", "0", "-c", "1000")]:
             if each.wait():
                 sys.exit(f"{cluster.name}: PerfTest failed: {each.args!r}")
