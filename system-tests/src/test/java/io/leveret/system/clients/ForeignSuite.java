@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -16,32 +18,32 @@ import tools.jackson.databind.json.JsonMapper;
 enum ForeignSuite {
     AMQP091_GO(110) {
         @Override
-        Map<String, Boolean> run(Path folder) throws Exception {
-            return go("github.com/rabbitmq/amqp091-go", folder);
+        Map<String, Boolean> run(Path folder, String names) throws Exception {
+            return go("github.com/rabbitmq/amqp091-go", folder, names);
         }
     },
     STREADWAY_AMQP(95) {
         @Override
-        Map<String, Boolean> run(Path folder) throws Exception {
-            return go("github.com/streadway/amqp", folder);
+        Map<String, Boolean> run(Path folder, String names) throws Exception {
+            return go("github.com/streadway/amqp", folder, names);
         }
     },
     AMQPLIB(250) {
         @Override
-        Map<String, Boolean> run(Path folder) throws Exception {
-            return mocha(folder, "amqplib/test", "--ui", "tdd");
+        Map<String, Boolean> run(Path folder, String names) throws Exception {
+            return mocha(folder, names, "amqplib/test", "--ui", "tdd");
         }
     },
     SERVICEBUS(30) {
         @Override
-        Map<String, Boolean> run(Path folder) throws Exception {
-            return mocha(folder, "servicebus/test/*.js");
+        Map<String, Boolean> run(Path folder, String names) throws Exception {
+            return mocha(folder, names, "servicebus/test/*.js");
         }
     },
-    NODE_AMQP(50) {
+    NODE_AMQP(45) {
         @Override
-        Map<String, Boolean> run(Path folder) throws Exception {
-            return programs(folder);
+        Map<String, Boolean> run(Path folder, String names) throws Exception {
+            return programs(folder, names);
         }
     };
 
@@ -53,6 +55,18 @@ enum ForeignSuite {
      * another machine. Such tests are left out.
      */
     private static final String HARMFUL = "require('child_process')";
+
+    /**
+     * These tests of node-amqp are left out, because they lose a race too often for three attempts, with RabbitMQ 3.10 too. Four
+     * publish on one channel without waiting for the binding on another. The last hangs when its own proxy closes a
+     * connection without a reset, because the client reconnects only after an error.
+     */
+    private static final Set<String> RACY = Set.of(
+            "test-queue-bind-headers.js",
+            "test-queue-subscribe-event.js",
+            "test-queue-unbind-headers.js",
+            "test-unbind.js",
+            "test-volume.js");
 
     private static final int SUITE_SECONDS_MAX = 900;
     /** Most tests of node-amqp take one second. Those that hang on a current Node.js end here. */
@@ -75,12 +89,35 @@ enum ForeignSuite {
      * @param folder for the output
      * @return for each test by its name, whether it has passed
      */
-    abstract Map<String, Boolean> run(Path folder) throws Exception;
+    Map<String, Boolean> runAll(Path folder) throws Exception {
+        return run(folder, ".*");
+    }
 
-    private static Map<String, Boolean> go(String library, Path folder) throws Exception {
+    /** Like {@link #runAll}, for these tests. */
+    Map<String, Boolean> runOnly(Path folder, List<String> tests) throws Exception {
+        // JavaScript does not understand Pattern.quote.
+        return run(
+                folder,
+                tests.stream()
+                        .map(each -> each.replaceAll("\\p{Punct}", "\\\\$0"))
+                        .collect(Collectors.joining("|", "^(", ")$")));
+    }
+
+    /** @param names a regular expression that Java, Go and JavaScript read alike */
+    abstract Map<String, Boolean> run(Path folder, String names) throws Exception;
+
+    private static Map<String, Boolean> go(String library, Path folder, String names) throws Exception {
         Path out = folder.resolve("tests.json");
         ProcessBuilder tests = new ProcessBuilder(
-                "go", "test", "-json", "-count=1", "-vet=off", "-timeout=10m", "-tags=integration", library);
+                "go",
+                "test",
+                "-json",
+                "-count=1",
+                "-vet=off",
+                "-timeout=10m",
+                "-tags=integration",
+                "-run=" + names,
+                library);
         tests.environment()
                 .putAll(Map.of(
                         "GO111MODULE",
@@ -116,12 +153,14 @@ enum ForeignSuite {
         }
     }
 
-    private static Map<String, Boolean> mocha(Path folder, String files, String... options) throws Exception {
+    private static Map<String, Boolean> mocha(Path folder, String names, String files, String... options)
+            throws Exception {
         Path report = folder.resolve("tests.json");
         List<String> command = new ArrayList<>(List.of(
                 PACKAGES + "/node_modules/.bin/mocha",
                 PACKAGES + "/node_modules/" + files,
                 "--exit",
+                "--grep=" + names,
                 // The default of 2 s is too short for amqplib's property tests on a busy machine.
                 "--timeout=10000",
                 "--reporter",
@@ -143,13 +182,15 @@ enum ForeignSuite {
     }
 
     /** Each test of node-amqp is a program, which ends with 0 if it has passed. */
-    private static Map<String, Boolean> programs(Path folder) throws Exception {
+    private static Map<String, Boolean> programs(Path folder, String names) throws Exception {
         Path library = PACKAGES.resolve("node_modules/amqp");
         Map<String, Boolean> passed = new TreeMap<>();
         try (var files = Files.newDirectoryStream(library.resolve("test"), "test-*.js")) {
             for (Path each : files) {
                 String name = each.getFileName().toString();
-                if (!Files.readString(each).contains(HARMFUL)) {
+                if (name.matches(names)
+                        && !RACY.contains(name)
+                        && !Files.readString(each).contains(HARMFUL)) {
                     ProcessBuilder test = new ProcessBuilder("node", each.toString()).directory(library.toFile());
                     passed.put(name, end(test, folder.resolve(name + ".log"), PROGRAM_SECONDS_MAX));
                 }

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ForeignSuitesIT {
     private static final Path EXPECTED = Path.of("src/test/resources/foreign-suites.txt");
     private static final int PORT = 5672;
+    private static final int ATTEMPTS = 3;
 
     private static Cluster cluster;
 
@@ -84,12 +85,12 @@ class ForeignSuitesIT {
     private static void compare(ForeignSuite suite, String way, String policy) throws Exception {
         cluster.policy("suites", ".*", policy);
         Path folder = Files.createDirectories(cluster.folder().resolve(suite + "-" + way));
-        Map<String, Boolean> passed = suite.run(folder);
+        Map<String, Boolean> passed = suite.runAll(folder);
         Map<String, String> expected = expected(suite);
+        repeatVarying(suite, folder, expected, passed);
         List<String> surprises = new ArrayList<>();
         passed.forEach((test, isPassed) -> {
-            String word = expected.getOrDefault(test, "passes");
-            if (!word.equals("varies") && isPassed != word.equals("passes")) {
+            if (isPassed == "fails".equals(expected.get(test))) {
                 surprises.add(test + (isPassed ? " passes" : " fails"));
             }
         });
@@ -105,7 +106,25 @@ class ForeignSuitesIT {
                 .isEmpty();
     }
 
-    /** The tests that need not pass, with the word for what they do. */
+    /** Repeats the tests that vary and have not passed yet, and updates their results. */
+    private static void repeatVarying(
+            ForeignSuite suite, Path folder, Map<String, String> expected, Map<String, Boolean> passed)
+            throws Exception {
+        for (int attempt = 2; attempt <= ATTEMPTS; attempt++) {
+            List<String> failed = passed.keySet().stream()
+                    .filter(test -> !passed.get(test) && "varies".equals(expected.get(test)))
+                    .toList();
+            if (failed.isEmpty()) {
+                return;
+            }
+            Path output = Files.createDirectories(Path.of(folder + "-" + attempt));
+            Map<String, Boolean> repeated = suite.runOnly(output, failed);
+            System.out.printf("%s: %s%n", output.getFileName(), repeated);
+            failed.forEach(test -> passed.put(test, repeated.getOrDefault(test, false)));
+        }
+    }
+
+    /** The listed tests, with the word for what they do. */
     private static Map<String, String> expected(ForeignSuite suite) throws IOException {
         Map<String, String> expected = new HashMap<>();
         for (String line : Files.readAllLines(EXPECTED)) {
