@@ -1,5 +1,7 @@
 package io.leveret.system.faults;
 
+import io.leveret.testing.ErrorLines;
+
 /** What goes wrong in a cluster of three nodes. Some leave it to {@link Scene#heal} to undo what they did. */
 enum Fault {
     /** kill -9 of the node that leads most queues. */
@@ -105,6 +107,7 @@ enum Fault {
     FULL_DISK {
         @Override
         void strike(Scene scene) throws Exception {
+            ErrorLines.expect("No space left on device");
             scene.fillDisk(scene.any());
             scene.last(5, 25);
         }
@@ -113,6 +116,7 @@ enum Fault {
     HANGING_DISK {
         @Override
         void strike(Scene scene) throws Exception {
+            ErrorLines.expect("the disk hangs");
             scene.freezeDisk(scene.busiest());
             scene.last(5, 40);
         }

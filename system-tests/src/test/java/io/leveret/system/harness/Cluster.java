@@ -331,8 +331,8 @@ public final class Cluster extends BrokerCluster {
         environment.put("LEVERET_SECRET_FILE", secret.toString());
         run(name, command, environment);
         if (!programs.equals(HOME)) {
-            // Releases up to 1.0.0 log this whenever a heartbeat reaches them during a start or a stop.
-            ErrorLines.expect(" ERROR " + process(name).pid() + " .*Failed appendEntries");
+            // Releases up to 1.0.0 log routine failures of Ratis and Hazelcast as errors.
+            ErrorLines.expect(" ERROR " + process(name).pid() + " .*(ServerNotReadyException|c.h.i.c.i.operations)");
         }
     }
 

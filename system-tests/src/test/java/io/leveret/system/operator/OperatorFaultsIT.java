@@ -7,6 +7,7 @@ import io.leveret.system.harness.ControlApi;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.Schedule;
 import io.leveret.system.operator.Machines.Formation;
+import io.leveret.testing.ErrorLines;
 import io.leveret.testing.SourceHash;
 import io.leveret.testing.TestPlan;
 import java.nio.file.Files;
@@ -85,6 +86,9 @@ class OperatorFaultsIT {
     }
 
     private void round(long seed) throws Exception {
+        // How a node reports the accident depends on when the kill or the partition comes.
+        ErrorLines.expect(
+                "serves another cluster", "the cluster has forgotten this node", "because a disk was set back");
         boolean isGood = false;
         try {
             Machines running = formed(formation(seed));

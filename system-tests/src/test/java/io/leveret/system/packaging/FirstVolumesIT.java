@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Release;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,6 +38,8 @@ class FirstVolumesIT {
 
     @Test
     void theVolumesOfTheFirstReleaseOpenWithTheirNames() throws Exception {
+        // That release logs it when a heartbeat reaches a starting node.
+        ErrorLines.expect("ERROR.*Failed appendEntries");
         Path former = Release.of("0.1.0").build();
         engine = DockerEngine.withBuiltJars();
         engine.docker("tag", "base", "eclipse-temurin:17-jre");
