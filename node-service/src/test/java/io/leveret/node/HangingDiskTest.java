@@ -19,6 +19,7 @@ import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAside;
+import io.leveret.testing.ErrorLines;
 import io.leveret.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +125,7 @@ class HangingDiskTest {
 
     @Test
     void theQueuesMoveAndTheNodeComesBackByItself() throws Exception {
+        ErrorLines.expect("the disk hangs");
         startAll();
         await().until(() -> brokers.stream().anyMatch(each -> store(each).isRaftLeader()));
         Broker hanging = brokers.stream()

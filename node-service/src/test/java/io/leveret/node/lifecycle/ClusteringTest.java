@@ -20,6 +20,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.scope.MemberControl.Reset;
 import io.leveret.node.runtime.AtomicFile;
+import io.leveret.testing.ErrorLines;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -122,6 +123,7 @@ class ClusteringTest extends WholeNodesTest {
 
     @Test
     void aNodeThatStartsAloneAfterAForcedResetIsNotMixedUpWithItsFormerCluster() throws Exception {
+        ErrorLines.expect("serves another cluster");
         Node a = new Node("a", Map.of());
         Node b = new Node("b", Map.of(), a);
         Node c = new Node("c", Map.of(), a);
@@ -178,6 +180,7 @@ class ClusteringTest extends WholeNodesTest {
 
     @Test
     void aNodeSaysThatItsPartnerAndItsSettingsBelongToAnotherCluster() throws Exception {
+        ErrorLines.expect("serves another cluster");
         Node a = new Node("a", Map.of());
         Node b = new Node("b", Map.of(), a);
         atOnce(NodeProcess::startBroker, a, b);

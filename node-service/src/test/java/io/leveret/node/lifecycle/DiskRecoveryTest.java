@@ -18,6 +18,7 @@ import io.leveret.node.cluster.progress.Progress;
 import io.leveret.node.control.scope.MemberControl.Reset;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.setaside.SetAsideQueue;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -102,6 +103,7 @@ class DiskRecoveryTest extends WholeNodesTest {
 
     @Test
     void aFirstNodeThatLostItsDiskGivesUpItsOwnClusterAndKeepsWhatItConfirmed() throws Exception {
+        ErrorLines.expect("serves another cluster");
         startThree();
         b.fill("ha.orders");
         a.kill();
@@ -121,6 +123,7 @@ class DiskRecoveryTest extends WholeNodesTest {
 
     @Test
     void aNodeWaitsForAClusterThatClaimsItUntilAnOperatorDecides() throws Exception {
+        ErrorLines.expect("serves another cluster");
         a = new Node("a", Map.of());
         b = new Node("b", Map.of("LEVERET_JOIN", a.address.control()));
         atOnce(NodeProcess::startBroker, a, b);
@@ -170,6 +173,7 @@ class DiskRecoveryTest extends WholeNodesTest {
 
     @Test
     void aNodeWhoseMetadataContradictsTheMajoritySetsItsMessagesAside() throws Exception {
+        ErrorLines.expect("because a disk was set back");
         startThree();
         // No peer can notice this snapshot, because it is newer than all that c has seen.
         c.process.stopBroker();

@@ -9,6 +9,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.QueueName;
+import io.leveret.testing.ErrorLines;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -245,6 +246,7 @@ class CopiedMessagesTest extends TwoClusters {
 
     @Test
     void aBrokenQueueIsNamedAndHarmsNoOther() throws Exception {
+        ErrorLines.expect("is out of service on this node");
         Channel active = channel(first);
         declare(active, "broken", Map.of());
         declare(active, "whole", Map.of());

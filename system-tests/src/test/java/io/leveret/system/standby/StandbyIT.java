@@ -10,6 +10,7 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Requirement;
 import io.leveret.system.workload.History;
 import io.leveret.system.workload.Workload;
+import io.leveret.testing.ErrorLines;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ class StandbyIT {
 
     @Test
     void noConfirmedMessageIsLostAndNoFileHasTwoWriters() throws Exception {
+        ErrorLines.expect("has lost its lease", "the disk hangs");
         try (StandbyPair pair = new StandbyPair()) {
             pair.launch(1);
             await().atMost(PATIENCE).until(() -> pair.isUsable(1));

@@ -19,6 +19,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Scenario;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -368,6 +369,7 @@ class RatisMetadataStoreTest extends MetadataStores {
 
     @Test
     void aNodeWithADamagedLogTakesTheMetadataFromTheOthers() throws Exception {
+        ErrorLines.expect("the metadata of this node is damaged");
         startAll();
         String damaged = NAMES.stream()
                 .filter(each -> !each.equals(leader()))
