@@ -10,6 +10,7 @@ import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
+import io.leveret.testing.ErrorLines;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
@@ -200,6 +201,7 @@ class TlsIT {
 
     @Test
     void newCertificatesApplyToNewConnections() throws Exception {
+        ErrorLines.expect("SSL reload error");
         try (Connection old = factory(null).newConnection()) {
             write(certificate("CN=second"));
             Awaitility.await().until(TlsIT::serverSubject, "CN=second"::equals);
