@@ -22,6 +22,7 @@ import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.replication.CopyCalls;
 import io.leveret.node.cluster.replication.LocalReplicas;
+import io.leveret.node.cluster.safety.SafetyLog;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.coordination.ClusterAlarms;
 import io.leveret.node.coordination.ClusterPlanner;
@@ -129,6 +130,7 @@ final class BrokerParts {
                 faults));
         usage.listenTo(transport, loops.next(), amqp.connections());
         amqp.connections().forgetDeletedExchanges(store);
+        SafetyLog.start(store, loops.all().get(0));
         store.addListener(new Evictions(amqp.connections(), store));
         disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
         memory = opened.add(new MemoryWatch());

@@ -34,6 +34,7 @@ import io.leveret.node.control.resource.QueueListResource;
 import io.leveret.node.control.resource.QueueResource;
 import io.leveret.node.control.resource.ResetResource;
 import io.leveret.node.control.resource.Resources;
+import io.leveret.node.control.resource.SafetyResource;
 import io.leveret.node.control.resource.SetAsideResource;
 import io.leveret.node.control.resource.ShovelResource;
 import io.leveret.node.control.resource.StandbyResource;
@@ -76,6 +77,7 @@ public final class ControlApi {
         new MetricHistoryResource(resources).addTo(routes);
         new MemberResource(resources).addTo(routes);
         new FeatureResource(resources).addTo(routes);
+        new SafetyResource(resources).addTo(routes);
         new HealthResource(resources, clock).addTo(routes);
         new ConnectionResource(resources).addTo(routes);
         new QueueResource(resources).addTo(routes);

@@ -8,6 +8,7 @@ import io.leveret.node.cluster.metadata.Promotion;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.safety.Safety;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.util.Collection;
@@ -84,13 +85,14 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
     }
 
     private static void queues(Scrape scrape, Exposition.Section out) {
+        Safety safety = new Safety(scrape.image());
         out.objects(scrape.queues(), LedQueue::labels)
                 .gauge("leveret_queue_mirrors", "Mirrors, also on nodes that are down", LedQueue::mirrors)
                 .gauge("leveret_queue_mirrors_in_sync", "Mirrors with every confirmed message", LedQueue::mirrorsInSync)
                 .gauge(
                         "leveret_queue_unprotected",
-                        "Queues that have mirrors, and none in sync",
-                        queue -> queue.mirrors() > 0 && queue.mirrorsInSync() == 0 ? 1 : 0)
+                        "Mirrored queues with no mirror in sync",
+                        queue -> safety.isUnprotected(queue.placement()) ? 1 : 0)
                 .gauge(
                         "leveret_queue_last_commit_age_seconds",
                         "Time since the last commit",

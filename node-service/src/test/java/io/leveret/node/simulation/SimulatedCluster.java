@@ -472,6 +472,22 @@ final class SimulatedCluster {
                 + nodes.stream().map(each -> each.client().unanswered()).toList());
     }
 
+    /** Ends faults and publishes, and lets the running nodes settle. Dead nodes stay dead. */
+    void calm(int steps) {
+        isResting = true;
+        network.unblockAll();
+        nodes.forEach(each -> each.isCutOff = false);
+        for (int step = 0; step < steps; step++) {
+            for (SimulatedNode each : nodes) {
+                if (!each.isAlive && metadata.newest().isLive(each.name)) {
+                    apply(new ClusterCommand.NodeDown(
+                            each.name, metadata.newest().node(each.name).boot()));
+                }
+            }
+            step();
+        }
+    }
+
     void beginRest() {
         isResting = true;
         changes.end();

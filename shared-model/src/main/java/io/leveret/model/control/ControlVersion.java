@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class ControlVersion {
     public static final String HEADER = "Leveret-Api";
 
-    /** Raised by one in each release that changes the API. */
+    /** Raised by one in each release that changes the API, other than by new paths and fields. */
     public static final int CURRENT = 3;
 
     /** Release 0.2.0 sends no header. */

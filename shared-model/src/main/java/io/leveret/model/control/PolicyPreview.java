@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param leadersMoved queues whose leader would move to another node
  * @param mirrorsAdded mirrors that would be created
  * @param mirrorsDropped mirrors that would be dropped after the new ones are in sync
- * @param bytesToCopy bytes of messages to copy to new mirrors
+ * @param bytesToCopy bytes of messages that mirrors would copy by themselves
  * @param lessSafe queues that would have fewer copies in sync, during the change or after it
  * @param limited queues that may lose messages to a lower limit, or because they would drop what they refused before
  * @param expiring queues that would be deleted when unused, or sooner than before
@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param weakened mirrored queues that would confirm with fewer copies, or let a mirror lead that is not in sync
  * @param deadLettersLost queues that would lose their dead-letter exchange, or its strategy {@code at-least-once}
  * @param alternatesLost exchanges that would lose their alternate exchange
+ * @param unsynchronised queues whose mirrors would lack the backlog until an operator synchronises them
+ * @param withoutMirror queues that would have no mirror, although their policy asks for one
  * @param ties policies of equal priority that match the same queues
  * @param queues at most 100 of the queues that would change, beginning with the less safe ones
  */
@@ -39,6 +41,8 @@ public record PolicyPreview(
         int weakened,
         @JsonProperty("dead_letters_lost") int deadLettersLost,
         @JsonProperty("alternates_lost") int alternatesLost,
+        int unsynchronised,
+        @JsonProperty("without_mirror") int withoutMirror,
         List<PolicyTie> ties,
         List<QueueChange> queues) {
 

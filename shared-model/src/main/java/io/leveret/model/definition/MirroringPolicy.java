@@ -82,6 +82,11 @@ public record MirroringPolicy(
         return new MirroringPolicy(HaMode.EXACTLY, copies, List.of(), true, 0, false, false, copies / 2 + 1, true);
     }
 
+    /** Whether it asks for more than one replica, whatever nodes the cluster has. */
+    public boolean asksForMirrors() {
+        return mode == HaMode.ALL || count > 1 || nodes.size() > 1;
+    }
+
     /** How many replicas must be in sync for a publish to be accepted, in a cluster of so many data nodes. */
     public int neededInSync(boolean isQuorum, int members) {
         // A smaller cluster has fewer copies of a quorum queue, and needs more than half of those.

@@ -1,15 +1,25 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The copies of a queue, which Leveret adds to the view of a queue.
  *
  * @param epoch the epoch of the current leader
  * @param isLeaderOpen whether the leader has read its messages and serves clients
- * @param abandoned the number of messages that the last unclean promotion lost
+ * @param abandoned the number of replicas that may have messages which the leader lacks
+ * @param messagesOn those of their nodes that are absent, if any: the queue is incomplete then
  * @param replicas every copy, the leader first
  */
 public record ReplicationView(
-        long epoch, @JsonProperty("leader_open") boolean isLeaderOpen, long abandoned, List<ReplicaView> replicas) {}
+        long epoch,
+        @JsonProperty("leader_open") boolean isLeaderOpen,
+        long abandoned,
+
+        @JsonProperty("messages_on") @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        List<String> messagesOn,
+
+        List<ReplicaView> replicas) {}

@@ -71,7 +71,7 @@ class ApiTest extends AdminTest {
         "PUT, /api/vhosts/new?dry-run=true, 400"
     })
     void aDryRunGivesAPreviewOrIsRefusedAndChangesNothing(String method, String path, int status) throws Exception {
-        PolicyPreview none = new PolicyPreview(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of());
+        PolicyPreview none = new PolicyPreview(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of());
         NODE.on("GET /policies/%2F/ha-all/deletion", request -> FakeNode.json(200, none));
         HttpResponse<String> answer = call(method, path, "guest:pw", POLICY);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);

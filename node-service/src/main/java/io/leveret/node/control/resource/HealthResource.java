@@ -7,6 +7,8 @@ import io.leveret.model.view.NodeFigures;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.Forecast;
+import io.leveret.node.cluster.safety.QuorumRisk;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
@@ -15,7 +17,6 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.ListenerCertificates;
 import io.leveret.node.control.view.ClusterView.Selection;
-import io.leveret.node.control.view.QuorumRisk;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.runtime.NodeClock;
@@ -186,16 +187,12 @@ public final class HealthResource {
                         "status", "failed", "reason", "No active listener", "missing", asked, "protocols", protocols));
     }
 
-    /** Whether a mirrored queue would have no replica in sync if this node stopped. */
+    /** Whether a mirrored queue would stop or lack messages if this node stopped. */
     private Answer mirrorSyncCritical() {
         ClusterImage image = resources.cluster().image();
         NodeName self = resources.scope().store().localNode();
-        List<Map<String, String>> critical = image.ledWithoutSuccessor(self).stream()
-                // The mirrors that a new policy asks for may not exist yet.
-                .filter(each -> each.replicas().size() > 1
-                        || resources.scope().planner().target(image, each).size() > 1)
-                .map(each -> named(image, each))
-                .toList();
+        List<Map<String, String>> critical = new Forecast(image, Forecast.Departure.STOP, List.of(self))
+                .mirrorCritical().stream().map(each -> named(image, each)).toList();
         return critical.isEmpty()
                 ? ok()
                 : failed(Map.of(

@@ -14,6 +14,7 @@ import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.Safety;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.QueueGroups;
@@ -42,6 +43,8 @@ final class PolicyEffects {
     private int weakened;
     private int deadLettersLost;
     private int alternatesLost;
+    private int unsynchronised;
+    private int withoutMirror;
     private long bytesToCopy;
 
     private PolicyEffects() {}
@@ -84,6 +87,7 @@ final class PolicyEffects {
         Holdings holdings = null;
         Map<Case, List<NodeName>> targets = new HashMap<>();
         ControlScope.Planner planner = cluster.scope().planner();
+        Safety safety = new Safety(after);
         PolicyEffects effects = new PolicyEffects();
         for (QueueDefinition queue : after.definitions().allQueues(vhost).values()) {
             EffectivePolicy old = oldPolicies.forQueue(queue);
@@ -97,7 +101,9 @@ final class PolicyEffects {
                         new Case(QueueGroups.Copies.of(placement), next.mirroring()),
                         first -> planner.target(after, placement));
                 effects.addHarm(SettingsChange.of(queue, old, next), placement, target, held);
-                effects.add(placement, target, next.policy(), held == null ? 0 : held.bytes());
+                effects.add(placement, target, next.policy());
+                effects.addBacklog(safety, placement, target, held);
+                effects.withoutMirror += target.size() < 2 && safety.asksForMirrors(placement) ? 1 : 0;
             }
         }
         for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
@@ -117,12 +123,21 @@ final class PolicyEffects {
         deadLettersLost += change.losesDeadLetters() ? 1 : 0;
     }
 
+    /** @param held null if the leader does not answer: the queue may then have a backlog */
+    private void addBacklog(Safety safety, QueuePlacement queue, List<NodeName> target, @Nullable Contents held) {
+        if (safety.needsManualSync(queue, target)) {
+            unsynchronised += held == null || held.messages() > 0 ? 1 : 0;
+        } else if (held != null) {
+            bytesToCopy += safety.unsynchronised(queue, target) * held.bytes();
+        }
+    }
+
     private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
         return exchange.arguments().containsKey(PolicyKeys.ALTERNATE_EXCHANGE)
                 || policies.forExchange(exchange.name().value()).text(PolicyKeys.ALTERNATE_EXCHANGE) != null;
     }
 
-    private void add(QueuePlacement placement, List<NodeName> after, @Nullable String policy, long bytes) {
+    private void add(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {
         List<NodeName> before = leaderFirst(placement);
         if (before.equals(after) || after.isEmpty()) {
             return;
@@ -133,7 +148,6 @@ final class PolicyEffects {
                 (int) before.stream().filter(node -> !after.contains(node)).count();
         leadersMoved += before.isEmpty() || before.get(0).equals(after.get(0)) ? 0 : 1;
         lessSafe += after.size() < before.size() ? 1 : 0;
-        bytesToCopy += added * bytes;
         changes.add(new PolicyPreview.QueueChange(placement.queue().value(), policy, names(before), names(after)));
     }
 
@@ -167,6 +181,8 @@ final class PolicyEffects {
                 weakened,
                 deadLettersLost,
                 alternatesLost,
+                unsynchronised,
+                withoutMirror,
                 usage.ties(),
                 changes.subList(0, Math.min(changes.size(), QUEUES_SHOWN_MAX)));
     }

@@ -16,6 +16,7 @@ import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.safety.Safety;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueFault;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Queues in the form of the API. */
 public final class QueueViews {
     private final ClusterImage image;
+    private final Safety safety;
     private final ClusterView.Matchers matchers;
     private final Map<QueueName, QueueReport> reports = new HashMap<>();
     private final Map<String, ConnectionReference> owners = new HashMap<>();
@@ -39,6 +41,7 @@ public final class QueueViews {
 
     public QueueViews(ClusterImage image, List<NodeReport> nodes) {
         this.image = image;
+        this.safety = new Safety(image);
         this.matchers = new ClusterView.Matchers(image);
         for (NodeReport node : nodes) {
             if (node.owners() != null) {
@@ -213,7 +216,11 @@ public final class QueueViews {
                         progress.get(replica.node()),
                         faults(placement.queue()).get(replica.node().value()))));
         return new ReplicationView(
-                placement.epoch(), placement.isOpened(), placement.abandoned().size(), replicas);
+                placement.epoch(),
+                placement.isOpened(),
+                placement.abandoned().size(),
+                names(safety.messagesOn(placement), false),
+                replicas);
     }
 
     private ReplicaView replica(

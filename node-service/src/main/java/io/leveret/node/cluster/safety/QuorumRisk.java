@@ -1,9 +1,6 @@
-package io.leveret.node.control.view;
+package io.leveret.node.cluster.safety;
 
 import io.leveret.model.NodeName;
-import io.leveret.model.definition.MirroringPolicy;
-import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.Collection;
@@ -39,13 +36,11 @@ public record QuorumRisk(String reason, List<QueuePlacement> queues, boolean isL
         }
         List<NodeName> down =
                 others.stream().filter(each -> !image.isLive(each)).toList();
-        PolicyMatchers policies = new PolicyMatchers();
-        List<QueuePlacement> queues = image.placements().values().stream()
-                .filter(each -> needs(each, node, image, policies))
-                .toList();
+        Forecast forecast = new Forecast(image, Forecast.Departure.STOP, List.of(node));
+        List<QueuePlacement> queues = forecast.quorumCritical();
         boolean isLasting =
                 down.isEmpty() && queues.stream().allMatch(each -> each.inSync().containsAll(targets.apply(each)));
-        if (2 * (others.size() - down.size()) <= voters.size()) {
+        if (!forecast.keepsMajority(voters)) {
             String why = down.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + down;
             return new QuorumRisk("The cluster would pause without this node, because " + why, queues, isLasting);
         }
@@ -53,22 +48,5 @@ public record QuorumRisk(String reason, List<QueuePlacement> queues, boolean isL
                 ? null
                 : new QuorumRisk(
                         "There are queues that would have too few copies in sync without this node", queues, isLasting);
-    }
-
-    /** The last copy of a classic queue is the matter of the check for mirrors. */
-    private static boolean needs(QueuePlacement queue, NodeName node, ClusterImage image, PolicyMatchers policies) {
-        QueueDefinition definition = image.definitions().queue(queue.queue());
-        if (definition == null || !queue.isInSync(node)) {
-            return false;
-        }
-        MirroringPolicy policy =
-                policies.forQueue(image.definitions(), definition).mirroring();
-        if (policy == null || (policy.minInSync() == 1 && !definition.isQuorum())) {
-            return false;
-        }
-        long left = queue.inSync().stream()
-                .filter(each -> !each.equals(node) && image.isLive(each))
-                .count();
-        return left < policy.neededInSync(definition.isQuorum(), image.dataNodeCount());
     }
 }

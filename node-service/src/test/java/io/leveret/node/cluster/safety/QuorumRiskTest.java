@@ -1,4 +1,4 @@
-package io.leveret.node.control.view;
+package io.leveret.node.cluster.safety;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

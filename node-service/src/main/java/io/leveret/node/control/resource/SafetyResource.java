@@ -1,0 +1,74 @@
+package io.leveret.node.control.resource;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.control.WhatIf;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.safety.Forecast;
+import io.leveret.node.cluster.safety.Safety;
+import io.leveret.node.control.http.Answer;
+import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.http.ControlRequest;
+import io.leveret.node.control.http.Routes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Says which queues are incomplete, and what the stop or loss of nodes would do. It changes nothing. */
+public final class SafetyResource {
+    private final Resources resources;
+
+    public SafetyResource(Resources resources) {
+        this.resources = resources;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add("GET", "what-if", this::whatIf).add("GET", "incomplete-queues", request -> incomplete());
+    }
+
+    private Answer whatIf(ControlRequest request) {
+        String lost = request.query().getOrDefault("lose", "");
+        String stopped = request.query().getOrDefault("stop", "");
+        if (lost.isEmpty() == stopped.isEmpty()) {
+            throw ControlRefusal.badRequest("name the nodes in either 'lose' or 'stop', separated by commas");
+        }
+        // A paused or lagging node would answer for the past.
+        ClusterImage image = Await.result(resources.writable().store().clusterUpToDate());
+        List<NodeName> nodes = Stream.of((lost + stopped).split(",", -1))
+                .map(name -> member(image, name.strip()))
+                .distinct()
+                .toList();
+        Forecast.Departure departure = lost.isEmpty() ? Forecast.Departure.STOP : Forecast.Departure.LOSS;
+        return Answer.of(new Forecast(image, departure, nodes)
+                .report(resources.scope().voters().get()));
+    }
+
+    /** By its name, or by the part before the {@code @} if only one member has that. */
+    private static NodeName member(ClusterImage image, String name) {
+        List<NodeName> found = image.nodes().keySet().stream()
+                .filter(each -> each.value().equals(name) || each.value().startsWith(name + "@"))
+                .toList();
+        if (found.size() != 1) {
+            throw ControlRefusal.badRequest(
+                    "'" + name + "' is not one of the nodes " + image.nodes().keySet());
+        }
+        return found.get(0);
+    }
+
+    private Answer incomplete() {
+        List<Map<String, Object>> nodes = new ArrayList<>();
+        new Safety(resources.cluster().image())
+                .incomplete()
+                .forEach((node, queues) -> nodes.add(Map.of(
+                        "node", node.value(),
+                        "count", queues.size(),
+                        "queues",
+                                queues.stream()
+                                        .limit(WhatIf.NAMED_MAX)
+                                        .map(each ->
+                                                Map.of("vhost", each.vhost().value(), "name", each.value()))
+                                        .toList())));
+        return Answer.of(nodes);
+    }
+}
