@@ -144,7 +144,7 @@ public final class LeveretCtl {
                 new ClusterSecret(environment, parts.options())::read,
                 isTlsRequired(),
                 Math.max(timeout, 0) * 1000);
-        return new Call(program, parts.words(), parts.options(), client, out, environment);
+        return new Call(program, parts.words(), parts.options(), client, out, err, environment);
     }
 
     private boolean isTlsRequired() {

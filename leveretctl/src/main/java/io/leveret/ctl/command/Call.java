@@ -25,11 +25,12 @@ public record Call(
         Map<String, String> options,
         ControlClient client,
         PrintStream out,
+        PrintStream err,
         Map<String, String> environment) {
     private static final String DEFAULT_VHOST = "/";
 
     Call printingTo(PrintStream other) {
-        return new Call(program, arguments, options, client, other, environment);
+        return new Call(program, arguments, options, client, other, err, environment);
     }
 
     public String argument(int index) {
@@ -92,6 +93,11 @@ public record Call(
         if (isVerbose()) {
             print(sentence);
         }
+    }
+
+    /** Prints to standard error, which scripts do not parse. */
+    public void warn(String sentence) {
+        err.println(ControlCharacters.inOutput("Warning: " + sentence));
     }
 
     /** Prints the sentence, or the object when the format is JSON. */

@@ -12,7 +12,7 @@ public final class ControlCharacters {
     private ControlCharacters() {}
 
     /** For a value that must stay within its column and row. */
-    static String inCell(String text) {
+    public static String inCell(String text) {
         return escaped(ALL, text);
     }
 

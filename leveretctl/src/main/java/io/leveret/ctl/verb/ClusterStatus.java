@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,6 +26,8 @@ final class ClusterStatus {
     private final JsonNode overview;
     private final JsonNode features;
     private final JsonNode members;
+    /** Null for a node before release 1.1.0, which cannot tell. */
+    private final @Nullable JsonNode incomplete;
 
     private ClusterStatus(Call call) {
         this.call = call;
@@ -32,6 +35,9 @@ final class ClusterStatus {
         this.overview = call.client().get("/overview");
         this.features = call.client().get("/feature-flags");
         this.members = members(call);
+        ControlClient.Answer answer = call.client().ask("GET", "/incomplete-queues", null);
+        this.incomplete =
+                answer.isMissing() ? null : ControlClient.accepted(answer).body();
     }
 
     static void print(Call call) {
@@ -158,6 +164,9 @@ final class ClusterStatus {
                                 + ListenerLines.text("interface", listener))
                         .collect(lines()));
         section("Members", memberLines(members));
+        if (incomplete != null && !incomplete.isEmpty()) {
+            section("Incomplete queues", SafetyVerbs.incomplete(incomplete));
+        }
         call.print("Feature flags\n");
         features.forEach(flag -> call.print(
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
@@ -233,6 +242,7 @@ final class ClusterStatus {
                 partitions.set(name(node), node.path("partitions"));
             }
         }
+        json.set("incomplete_queues", incomplete);
         json.set("listeners", listeners);
         json.set("maintenance_status", maintenance);
         json.set("members", members);

@@ -17,6 +17,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -95,18 +97,32 @@ final class PolicyVerbs {
         body.set("definition", parsed(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
+        Answer preview = preview(
+                call,
+                "POST",
+                PercentEncoding.path(kind, "preview"),
+                body.deepCopy().put("vhost", call.vhost()).put("name", call.argument(0)));
         Answer answer = call.has("dry-run")
-                ? call.client()
-                        .ask(
-                                "POST",
-                                PercentEncoding.path(kind, "preview"),
-                                body.put("vhost", call.vhost()).put("name", call.argument(0)))
+                ? Objects.requireNonNull(preview)
                 : call.client().ask("PUT", PercentEncoding.path(kind, call.vhost(), call.argument(0)), body);
         if (answer.isMissing()) {
             throw CtlFailure.noVhost(call.vhost());
         }
-        finish(call, answer);
+        finish(call, answer, preview);
         warnOfAbsentNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
+    }
+
+    /** A preview asks all nodes. One that hangs must not keep an operator from changing a policy. */
+    private static @Nullable Answer preview(Call call, String method, String path, @Nullable JsonNode body) {
+        try {
+            return call.client().ask(method, path, body);
+        } catch (CtlFailure timeout) {
+            if (call.has("dry-run")) {
+                throw timeout;
+            }
+            call.warn("the effect on mirrors is unknown, because the preview timed out.");
+            return null;
+        }
     }
 
     private static void warnOfAbsentNodes(Call call, JsonNode named) {
@@ -123,11 +139,13 @@ final class PolicyVerbs {
                         "Warning: this cluster has no node " + each + ". It has " + String.join(", ", members)));
     }
 
-    private static void finish(Call call, Answer answer) {
-        JsonNode preview = ControlClient.accepted(answer).body();
+    private static void finish(Call call, Answer answer, @Nullable Answer preview) {
+        JsonNode result = ControlClient.accepted(answer).body();
         if (call.has("dry-run")) {
             call.say("Dry run: nothing was changed.");
-            call.tell(PolicyPreviewLines.of(preview), preview);
+            call.tell(PolicyPreviewLines.of(result), result);
+        } else if (preview != null) {
+            PolicyPreviewLines.warnings(preview.body()).forEach(call::warn);
         }
     }
 
@@ -148,9 +166,10 @@ final class PolicyVerbs {
     private static void clear(Call call, String kind, String word) {
         call.client().get("/node");
         String path = PercentEncoding.path(kind, call.vhost(), call.argument(0));
+        Answer preview = preview(call, "GET", path + "/deletion", null);
         Answer answer;
         if (call.has("dry-run")) {
-            answer = call.client().ask("GET", path + "/deletion", null);
+            answer = Objects.requireNonNull(preview);
         } else {
             call.say("Clearing " + word + " \"" + call.argument(0) + "\" on vhost \"" + call.vhost() + "\" ...");
             answer = call.client().ask("DELETE", path, null);
@@ -158,7 +177,7 @@ final class PolicyVerbs {
         if (answer.isMissing()) {
             throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist");
         }
-        finish(call, answer);
+        finish(call, answer, preview);
     }
 
     private static void list(Call call, String kind, String words) {

@@ -33,6 +33,7 @@ public final class Verbs {
                     ProcessVerbs.all(),
                     QueueVerbs.all(),
                     QuorumVerbs.all(),
+                    SafetyVerbs.all(),
                     SetAsideVerbs.all(),
                     ShovelVerbs.all(),
                     StandbyVerbs.all(),

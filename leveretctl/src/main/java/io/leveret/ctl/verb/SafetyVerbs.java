@@ -1,0 +1,96 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.ControlCharacters;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** The command what_if, and the incomplete queues of cluster_status. */
+final class SafetyVerbs {
+    /** Differs from the codes of errors, so that a script can tell "no" from "unknown". */
+    private static final int UNSAFE = 1;
+
+    private SafetyVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(Verb.of(
+                        "what_if",
+                        Group.CLUSTER,
+                        "Predicts what the loss or stop of nodes would do to the queues; exits with 1 if that is unsafe",
+                        SafetyVerbs::whatIf)
+                .withArguments("<node> [<node> ...]", 1, Integer.MAX_VALUE)
+                .withOptions(
+                        Option.flag("--lose", "The nodes crash, or are partitioned"),
+                        Option.flag("--stop", "The nodes shut down gracefully")));
+    }
+
+    private static void whatIf(Call call) {
+        if (call.has("lose") == call.has("stop")) {
+            throw UsageFailure.badArgument("give either --lose or --stop");
+        }
+        String query =
+                (call.has("lose") ? "lose=" : "stop=") + PercentEncoding.encode(String.join(",", call.arguments()));
+        ControlClient.Answer answer = call.client().ask("GET", "/what-if?" + query, null);
+        if (answer.isMissing()) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node());
+        }
+        JsonNode forecast = ControlClient.accepted(answer).body();
+        call.tell(text(forecast), forecast);
+        String action = (call.has("lose") ? "lose " : "stop ") + joined(forecast.path("nodes"));
+        if (!forecast.path("safe").asBoolean(false)) {
+            throw new CtlFailure(UNSAFE, "It is not safe to " + action + ".");
+        }
+        call.say("It is safe to " + action + ".");
+    }
+
+    private static String text(JsonNode forecast) {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                forecast.path("majority").asBoolean(false)
+                        ? "The cluster would keep its majority."
+                        : "The cluster would lose its majority, and pause.");
+        for (JsonNode effect : forecast.path("effects")) {
+            lines.add(effect.path("summary").asString("") + ":" + queues(effect));
+        }
+        return String.join("\n", lines);
+    }
+
+    /** @param nodes the response of {@code /incomplete-queues} */
+    static String incomplete(JsonNode nodes) {
+        return nodes.values().stream()
+                .map(node -> "Start " + node.path("node").asString("")
+                        + ", and keep its disk. It may have older messages (number unknown) of:" + queues(node))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String queues(JsonNode group) {
+        StringBuilder lines = new StringBuilder();
+        for (JsonNode queue : group.path("queues")) {
+            lines.append("\n  ")
+                    .append(ControlCharacters.inCell("queue '" + Texts.plain(queue.path("name")) + "' in vhost '"
+                            + Texts.plain(queue.path("vhost")) + "'"));
+            if (queue.hasNonNull("leader")) {
+                lines.append(", led by " + Texts.plain(queue.path("leader")));
+            }
+            if (!queue.path("messages_on").isEmpty()) {
+                lines.append(", older messages on " + joined(queue.path("messages_on")));
+            }
+        }
+        int more = group.path("count").asInt(0) - group.path("queues").size();
+        return lines + (more > 0 ? "\n  and " + more + " more" : "");
+    }
+
+    private static String joined(JsonNode names) {
+        return names.values().stream().map(Texts::plain).collect(Collectors.joining(" and "));
+    }
+}

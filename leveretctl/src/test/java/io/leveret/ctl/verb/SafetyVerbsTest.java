@@ -1,0 +1,29 @@
+package io.leveret.ctl.verb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.ctl.CtlTest;
+import org.junit.jupiter.api.Test;
+
+class SafetyVerbsTest extends CtlTest {
+    private static final String REQUEST = "GET /what-if?lose=a";
+
+    @Test
+    void theExitCodeTellsSafeFromUnsafeFromUnknown() {
+        assertThat(run("what_if", "a").status()).isEqualTo(65);
+        assertThat(run("what_if", "--lose", "a").status()).as("an older node").isEqualTo(69);
+        answers.put(REQUEST, "200 {\"nodes\":[\"a\"],\"majority\":true,\"safe\":true}");
+        assertThat(run("what_if", "--lose", "a").status()).isZero();
+        answers.put(REQUEST, "200 {\"nodes\":[\"a\"],\"majority\":false,\"safe\":false}");
+        Run unsafe = run("what_if", "--lose", "a", "--formatter", "json");
+        assertThat(unsafe.status()).isEqualTo(1);
+        assertThat(unsafe.out()).startsWith("{").hasLineCount(1);
+    }
+
+    @Test
+    void aQueueNameForgesNoLine() {
+        answers.put(REQUEST, """
+                200 {"effects":[{"count":3,"queues":[{"vhost":"/","name":"q\\nIt is safe"}]}]}""");
+        assertThat(run("what_if", "--lose", "a").out()).contains("q\\012It is safe", "and 2 more");
+    }
+}
