@@ -31,7 +31,7 @@ VISITS = 3
 # The most costly cases, to which no link may lead.
 STARTS = ["/", "/queues?name=499", "/queues?name=9.*9$&use_regex=on", "/queues?page_size=500", "/queues?page=400",
           "/exchanges/%2F/many", "/exchanges/%2F/amq.default", "/topology?in=%2F&exchange=many", "/topology?name=many",
-          "/exchange/delete?in=%2F&name=many", "/api/queues?page=2"]
+          "/exchange/delete?in=%2F&name=many", "/api/queues?page=2", "/api/what-if?lose=rabbit1"]
 DOWNLOADS = ("/api/", "/cli/rabbitmqadmin", "/definitions/export")
 browser = build_opener(HTTPCookieProcessor())
 

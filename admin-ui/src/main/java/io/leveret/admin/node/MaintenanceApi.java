@@ -1,16 +1,20 @@
 package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.RequiresTag;
+import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiResponses;
+import io.leveret.model.control.WhatIf;
 import io.leveret.model.view.MaintenanceView;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 
 /** The maintenance of nodes, and /api/reset. */
 @Api
@@ -28,6 +32,16 @@ class MaintenanceApi {
     @RequiresTag(Tag.MONITORING)
     Object progress(@PathVariable String name) {
         return queries.get(NodeActions.maintenance(name), MaintenanceView.class);
+    }
+
+    @GetMapping("/what-if")
+    @RequiresTag(Tag.MONITORING)
+    Object whatIf(
+            @RequestParam(defaultValue = "") String lose,
+            @RequestParam(defaultValue = "") String stop,
+            SignedInUser user) {
+        return queries.get(ControlPath.of("what-if").with("lose", lose).with("stop", stop), WhatIf.class)
+                .naming(user::maySee);
     }
 
     @PutMapping("/nodes/{name}/maintenance")

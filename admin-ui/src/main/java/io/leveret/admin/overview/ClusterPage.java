@@ -21,12 +21,14 @@ import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.WhatIf;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -71,7 +73,29 @@ class ClusterPage {
                 nodes.stream()
                         .map(node -> frame.cluster().shortName(node.name()))
                         .toList());
+        addWhatIf(frame, request, model);
         return "cluster/page";
+    }
+
+    private void addWhatIf(PageFrame frame, HttpServletRequest request, Model model) {
+        List<String> chosen = List.of(Objects.requireNonNullElse(request.getParameterValues("without"), new String[0]));
+        String departure = request.getParameter("if");
+        model.addAttribute("without", chosen);
+        if (departure != null && chosen.isEmpty()) {
+            model.addAttribute("noForecast", "Choose at least one node.");
+        } else if (departure != null) {
+            String verb = departure.equals("stop") ? "stop" : "lose";
+            model.addAttribute("departure", verb);
+            try {
+                model.addAttribute(
+                        "forecast",
+                        queries.get(ControlPath.of("what-if").with(verb, String.join(",", chosen)), WhatIf.class)
+                                .naming(frame::shows));
+            } catch (BrokerRefusedException refused) {
+                model.addAttribute(
+                        "noForecast", "No forecast: " + refused.error().reason());
+            }
+        }
     }
 
     private TableList<RiskRow> matrix(List<QueueSafety> groups, List<NodeView> nodes, HttpServletRequest request) {

@@ -150,7 +150,9 @@ class PolicyPages {
         } catch (BrokerRefusedException refused) {
             return page(new Shown(path, form.refused(refused), preview), frame, request, model);
         }
-        flash.addFlashAttribute("done", "Policy " + form.name() + " in " + form.vhost() + " is saved.");
+        String shortfalls = effects == null ? "" : String.join(" ", Preview.shortfalls(effects));
+        flash.addFlashAttribute(
+                "done", ("Policy " + form.name() + " in " + form.vhost() + " is saved. " + shortfalls).strip());
         flash.addFlashAttribute("doneLink", Paths.history(kind(path), form.vhost(), form.name()));
         return "redirect:/" + path;
     }

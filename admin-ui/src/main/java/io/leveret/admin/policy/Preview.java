@@ -42,16 +42,35 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
         lines.add(new Line(
                 Formats.number(preview.matched()),
                 (preview.matched() == 1 ? "queue matches, " : "queues match, ") + applied));
-        lines.add(new Line(
-                Formats.number(preview.leadersMoved()), preview.leadersMoved() == 1 ? "leader moves" : "leaders move"));
-        lines.add(new Line(
-                Formats.bytes(preview.bytesToCopy()),
-                "to copy, for " + Formats.count(preview.mirrorsAdded(), "new mirror")));
-        lines.add(new Line(
-                Formats.number(preview.mirrorsDropped()),
-                (preview.mirrorsDropped() == 1 ? "mirror is" : "mirrors are")
-                        + " dropped, after the new ones are in sync"));
+        addCount(lines, preview.leadersMoved(), "leader moves", "leaders move");
+        addCount(lines, preview.mirrorsAdded(), "new mirror", "new mirrors");
+        if (preview.bytesToCopy() > 0) {
+            lines.add(new Line(Formats.bytes(preview.bytesToCopy()), "to copy"));
+        }
+        String when = preview.mirrorsAdded() > 0 ? ", after the new ones are in sync" : "";
+        addCount(lines, preview.mirrorsDropped(), "mirror is dropped" + when, "mirrors are dropped" + when);
         return new Preview(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
+    }
+
+    private static void addCount(List<Line> lines, int count, String one, String several) {
+        if (count > 0) {
+            lines.add(new Line(Formats.number(count), count == 1 ? one : several));
+        }
+    }
+
+    /** Where the policy does not give the protection that it asks for. No queue is worse off, so saving needs no confirmation. */
+    static List<String> shortfalls(PolicyPreview preview) {
+        List<String> shortfalls = new ArrayList<>();
+        if (preview.unsynchronised() > 0) {
+            shortfalls.add(
+                    "The mirrors of " + Formats.count(preview.unsynchronised(), "queue")
+                            + " stay unsynchronised, because ha-sync-mode is manual. Synchronise them, or set it to automatic.");
+        }
+        if (preview.withoutMirror() > 0) {
+            shortfalls.add(Formats.count(preview.withoutMirror(), "queue")
+                    + " will have no mirror. Check that the nodes of the policy exist and run.");
+        }
+        return shortfalls;
     }
 
     /** Whether saving moves leaders, copies much or does harm, so that the page asks for a confirmation. */
@@ -69,7 +88,8 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
                                 + " would apply: its name sorts first."
                                 + (tie.applies().equals(name) ? "" : " Give it another priority."))));
         losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
-        if (losses(preview).isEmpty()) {
+        shortfalls(preview).forEach(each -> pills.add(Pill.of("warn", each)));
+        if (losses(preview).isEmpty() && shortfalls(preview).isEmpty()) {
             pills.add(Pill.of("ok", "No queue loses an in-sync replica during the change"));
         }
         return pills;

@@ -11,7 +11,6 @@ import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
-import io.leveret.model.view.ReplicationView;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,20 +151,22 @@ public record QueueRow(QueueSafety safety, Clock clock) {
             case TEMPORARY -> finding + ".";
             case AT_RISK, ONE_COPY ->
                 finding + (withoutLeader().isEmpty() ? "" : ": " + withoutLeader()) + ". " + Advice.of(safety);
+            case INCOMPLETE -> finding + ". They return with that node. " + Advice.of(safety);
             case BLOCKED -> finding + ". Consumers are not affected. " + Advice.of(safety);
             case DOWN, PAUSED -> finding + ". Nothing is confirmed or delivered. " + Advice.of(safety);
         };
     }
 
-    /** The number of messages that the last unclean promotion lost. */
-    public long abandoned() {
-        ReplicationView replication = queue().replication();
-        return replication == null ? 0 : replication.abandoned();
+    /** Shown whatever the verdict, because an outage must not hide it; empty for a complete queue. */
+    public String absentMessages() {
+        return safety.messagesOn().isEmpty()
+                ? ""
+                : "Older messages may be missing. " + Advice.keepDisks(safety.messagesOn());
     }
 
     public Pill state() {
         String state = queue().state();
-        if (safety.verdict().isOutage()) {
+        if (safety.verdict().isOutage() && safety.verdict() != QueueSafety.Verdict.INCOMPLETE) {
             return Pill.of("bad", verdict().text().toLowerCase(Locale.ROOT));
         }
         if (safety.isSyncing()) {

@@ -2,6 +2,7 @@ package io.leveret.admin.safety;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.view.ReplicaView;
+import java.util.Collection;
 
 /** The next step for a queue that is not safe, as one sentence. */
 public final class Advice {
@@ -27,6 +28,7 @@ public final class Advice {
                 safety.queue().policy() == null
                         ? "No policy matches. Mirror it with a policy."
                         : "Policy " + safety.queue().policy() + " does not mirror it. Add ha-mode there.";
+            case MESSAGES_AWAY -> keepDisks(safety.messagesOn());
             case MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> ofMirrors(safety);
             default -> general;
         };
@@ -42,6 +44,8 @@ public final class Advice {
                 bringBack(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
             case ALARM ->
                 "Free memory or disk space on " + String.join(" and ", cluster.alarmed()) + ", or raise the limit.";
+            case MESSAGES_AWAY ->
+                cluster.down().isEmpty() ? "Wait for the nodes that have just started." : keepDisks(cluster.down());
             case MIRRORS_AWAY -> bringBack(cluster, "Read the cause in the log of the mirror’s node.");
             case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
             case SYNCING -> "Stop no node until the mirrors are in sync.";
@@ -52,6 +56,12 @@ public final class Advice {
             case ONE_NODE -> "Add nodes to host mirrors.";
             case TEMPORARY, MIRRORED -> "Nothing to do.";
         };
+    }
+
+    /** For nodes that may have messages which the leader lacks. */
+    public static String keepDisks(Collection<String> nodes) {
+        return "Start " + String.join(" and ", nodes)
+                + (nodes.size() == 1 ? ", and keep its disk." : ", and keep their disks.");
     }
 
     private static String bringBack(ClusterState cluster, String otherwise) {

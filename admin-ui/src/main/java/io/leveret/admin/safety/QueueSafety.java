@@ -4,12 +4,14 @@ import io.leveret.admin.cluster.ClusterState;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.TemporaryQueues;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         PAUSED,
         /** The queue delivers, but confirms no publish now. */
         BLOCKED,
+        /** The queue works, but older messages may be only on an absent node. */
+        INCOMPLETE,
         /** The queue has mirrors, but the loss of a node costs messages or makes it unavailable. */
         AT_RISK,
         /** The queue has no mirror. */
@@ -43,7 +47,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
 
         /** Whether clients suffer now, and not only after a further loss. */
         public boolean isOutage() {
-            return compareTo(BLOCKED) <= 0;
+            return compareTo(INCOMPLETE) <= 0;
         }
 
         /** Whether an operator has nothing to do. */
@@ -60,6 +64,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         LEADER_PAUSED(Verdict.PAUSED),
         TOO_FEW_IN_SYNC(Verdict.BLOCKED),
         ALARM(Verdict.BLOCKED),
+        MESSAGES_AWAY(Verdict.INCOMPLETE),
         MIRRORS_AWAY(Verdict.AT_RISK),
         NOT_SYNCHRONISED(Verdict.AT_RISK),
         SYNCING(Verdict.AT_RISK),
@@ -162,7 +167,16 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         if (!cluster.alarmed().isEmpty()) {
             return Reason.ALARM;
         }
+        if (!messagesOn().isEmpty()) {
+            return Reason.MESSAGES_AWAY;
+        }
         return replicas.size() < 2 ? reasonOfOneCopy() : reasonOfMirrored();
+    }
+
+    /** The absent nodes that may have messages which the leader lacks. */
+    public List<String> messagesOn() {
+        ReplicationView replication = queue.replication();
+        return replication == null ? List.of() : Objects.requireNonNullElse(replication.messagesOn(), List.of());
     }
 
     private Reason reasonOfOneCopy() {
@@ -190,10 +204,10 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return inSync() > inSyncMin() ? Reason.MIRRORED : Reason.NO_SPARE_COPY;
     }
 
-    /** Whether it is exclusive, or declared as clients declare queues for replies: transient, and deleted after use. */
     private boolean isTemporary() {
-        boolean endsByItself = queue.isAutoDelete() || queue.arguments().containsKey("x-expires");
-        return replicas.size() < 2 && (queue.isExclusive() || (!queue.isDurable() && endsByItself));
+        return replicas.size() < 2
+                && TemporaryQueues.includes(
+                        queue.isExclusive(), queue.isDurable(), queue.isAutoDelete(), queue.arguments());
     }
 
     /** The leader nacks publishes while fewer copies are in sync. */

@@ -17,6 +17,7 @@ public final class Verdicts {
             case DOWN -> Pill.of("bad", "Down");
             case PAUSED -> Pill.of("bad", "Paused");
             case BLOCKED -> Pill.of("bad", "Blocked");
+            case INCOMPLETE -> Pill.of("bad", "Incomplete");
             case AT_RISK -> Pill.of("warn", "At risk");
             case ONE_COPY -> Pill.of("warn", "One copy");
             case TEMPORARY -> Pill.of("", "Temporary");
@@ -38,6 +39,7 @@ public final class Verdicts {
             case LEADER_PAUSED -> "a leader on a paused node";
             case TOO_FEW_IN_SYNC -> "too few in-sync replicas, so publishes are nacked";
             case ALARM -> "stopped taking publishes, because of an alarm";
+            case MESSAGES_AWAY -> "an unknown number of older messages on an absent node";
             case MIRRORS_AWAY -> "no working mirror";
             case NOT_SYNCHRONISED -> "no synchronised mirror";
             case SYNCING -> "no mirror in sync yet";

@@ -1,0 +1,138 @@
+package io.leveret.system.ui;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.MessageProperties;
+import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.OnSharedCluster;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the CLI, the HTTP API, the management UI and the log say about a queue, compared with what happens to it. */
+@Tag("browser")
+@OnSharedCluster
+class SafetyIT {
+    private static final int MESSAGES = 120;
+    private static final String QUEUE = "invoices";
+    private static final String LEADER = Cluster.name(3);
+
+    private Cluster cluster;
+
+    @BeforeEach
+    void fillAnUnmirroredQueue() throws Exception {
+        cluster = Cluster.shared();
+        try (Connection connection = cluster.connect(3)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(QUEUE, true, false, false, null);
+            channel.confirmSelect();
+            for (int i = 0; i < MESSAGES; i++) {
+                channel.basicPublish("", QUEUE, MessageProperties.PERSISTENT_BASIC, new byte[100]);
+            }
+            channel.waitForConfirmsOrDie();
+        }
+    }
+
+    @Test
+    void anUncleanPromotionIsPredictedAndReportedUntilTheMessagesAreBack() throws Exception {
+        try (Operator operator = new Operator(cluster)) {
+            operator.logsIn();
+            mirrorWithoutSynchronising(operator);
+            Cluster.Output forecast = cluster.ctl(1, "what_if", "--lose", "rabbit3");
+            assertThat(forecast.code()).isEqualTo(1);
+            assertThat(forecast.out())
+                    .containsSubsequence(
+                            "keep its majority", "without the messages", QUEUE, "older messages on " + LEADER);
+            operator.opens("/cluster?if=lose&without=" + LEADER);
+            operator.reads("#what-if", "Not safe to lose", "without the messages", QUEUE);
+            operator.pictures("safety-what-if", 1400);
+
+            cluster.kill(3);
+            operator.opens("/queues/%2F/" + QUEUE);
+            operator.reads("#verdict", "Incomplete", LEADER, "keep its disk");
+            operator.picture("safety-queue");
+            operator.opens("/");
+            operator.reads("#safety", "Incomplete", "keep its disk");
+            operator.picture("safety-overview");
+        }
+        assertThat(messages()).isZero();
+        assertThat(cluster.ctl(1, "cluster_status").out())
+                .containsSubsequence("Incomplete queues", LEADER, "keep its disk", QUEUE);
+        assertThat(cluster.folder().resolve("rabbit" + cluster.leader(QUEUE) + ".log"))
+                .content()
+                .containsPattern("unclean promotion.*" + QUEUE + ".*" + LEADER);
+
+        cluster.restart(3);
+        await().until(() -> messages() == MESSAGES);
+        assertThat(cluster.ctl(1, "cluster_status").out()).doesNotContain("Incomplete");
+    }
+
+    private void mirrorWithoutSynchronising(Operator operator) throws Exception {
+        cluster.policy("seed", "^nothing", "{\"ha-mode\":\"all\"}");
+        operator.opens("/policies?in=%2F&edit=seed");
+        operator.enters("Pattern", QUEUE);
+        assertThat(operator.reads(".preview", "1 queue stay unsynchronised"))
+                .doesNotContain("to copy", "No queue loses", "dropped");
+        operator.picture("safety-preview");
+        assertThat(cluster.ctl(1, "set_policy", "seed", QUEUE, "{\"ha-mode\":\"all\"}")
+                        .err())
+                .contains("1 queue stay unsynchronised");
+        await().until(() ->
+                cluster.get("/api/queues/%2F/" + QUEUE).path("slave_nodes").size() == 2);
+    }
+
+    @Test
+    void aMisspeltNodeInAPolicyFailsTheCheckBeforeAStop() throws Exception {
+        String nodes =
+                "{\"ha-mode\":\"nodes\",\"ha-sync-mode\":\"automatic\",\"ha-params\":[\"" + LEADER + "\",\"%s\"]}";
+        assertThat(cluster.ctl(1, "set_policy", "two", QUEUE, nodes.formatted("rabit2@localhost"))
+                        .err())
+                .contains("1 queue will have no mirror");
+        assertThat(cluster.ctl(3, "check_if_node_is_mirror_sync_critical").err())
+                .contains(QUEUE);
+
+        assertThat(cluster.ctl(1, "set_policy", "two", QUEUE, nodes.formatted(Cluster.name(2)))
+                        .err())
+                .isEmpty();
+        cluster.awaitInSync(QUEUE, 1);
+        assertThat(cluster.ctl(3, "check_if_node_is_mirror_sync_critical").code())
+                .isZero();
+        assertThat(cluster.ctl(1, "what_if", "--stop", LEADER).out())
+                .containsSubsequence("fail over with all messages", QUEUE, Cluster.name(2));
+        assertThat(cluster.ctl(1, "clear_policy", "two").err()).contains("1 queue will have fewer mirrors");
+    }
+
+    @Test
+    void theHttpApiRefusesUnknownNodesAndNamesOnlyPermittedQueues() throws Exception {
+        for (String query : List.of("", "lose=rabbit9", "lose=rabbit1,", "lose=rabbit1&stop=rabbit2")) {
+            assertThat(cluster.api("GET", "/api/what-if?" + query, "").status())
+                    .as(query)
+                    .isEqualTo(400);
+        }
+        String path = "/api/what-if?stop=rabbit2,rabbit3";
+        assertThat(cluster.api("GET", path, "").body()).contains("\"majority\":false", QUEUE);
+
+        cluster.api("PUT", "/api/users/watcher", "{\"password\":\"p\",\"tags\":\"monitoring\"}");
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.adminUrl() + path))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("watcher:p".getBytes()))
+                .build();
+        String seen =
+                cluster.http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        cluster.api("DELETE", "/api/users/watcher", "");
+        assertThat(seen).contains("\"safe\":false", "would stop").doesNotContain(QUEUE);
+    }
+
+    private long messages() throws Exception {
+        try (Connection connection = cluster.connect(1)) {
+            return connection.createChannel().messageCount(QUEUE);
+        }
+    }
+}
