@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * The panel "What is safe" of the overview.
  *
  * @param groups the queues that are not safe, by reason, the worst first
- * @param losses what the loss of each node would cost; empty if any loss would stop all queues
+ * @param losses what the loss of each node would cost; empty if any loss would stop all queues, or if "nothing lost" would
+ *     stand beside an incomplete queue
  * @param isUrgent whether the panel comes before the figures. Queues that nobody has mirrored are no incident.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
@@ -70,6 +71,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
             }
         });
         List<LossRow> losses = cluster.nodes().stream()
+                .filter(node -> !counts.containsKey(QueueSafety.Verdict.INCOMPLETE))
                 .filter(node -> cluster.hasSpareNode() && node.isRunning() && node.role() != NodeRole.WITNESS)
                 .map(node -> new LossRow(NodeLoss.of(node.name(), queues), cluster.shortName(node.name())))
                 .toList();

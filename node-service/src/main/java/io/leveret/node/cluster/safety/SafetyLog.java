@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.Promotion;
@@ -44,11 +45,11 @@ public final class SafetyLog implements MetadataListener {
 
     @Override
     public void changed(ClusterDelta delta, ClusterImage image) {
-        if (!delta.promotions().isEmpty()) {
+        ClusterNode self = image.node(store.localNode());
+        // A starting node replays entries from before its boot.
+        if (!delta.promotions().isEmpty() && self != null && self.boot() == store.boot()) {
             delta.promotions().stream()
-                    .filter(each -> each.to() == null
-                            ? image.isLive(store.localNode())
-                            : store.localNode().equals(each.to()))
+                    .filter(each -> each.to() == null || self.name().equals(each.to()))
                     .collect(Collectors.groupingBy(
                             each -> new Failover(each.kind(), each.from()),
                             Collectors.mapping(Promotion::queue, Collectors.toList())))
