@@ -11,6 +11,7 @@ import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Pause;
+import io.leveret.system.harness.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -37,6 +39,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Tag("long")
 @Tag("load")
+@Order(Schedule.EARLY)
 class ChurnIT {
     private static final Duration TIME = Duration.ofMinutes(Long.getLong("churn.minutes", 3));
     private static final Duration ROUND = Duration.ofSeconds(Long.getLong("churn.round.seconds", 60));
