@@ -5,9 +5,11 @@ import io.leveret.admin.web.TrustedProxies;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.server.PemKey;
 import io.leveret.model.settings.InvalidSettingsException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The properties of Spring that follow from the variables of Leveret. */
@@ -31,11 +33,10 @@ final class AdminProperties {
         });
         String members = environment.getOrDefault("LEVERET_INITIAL_MEMBERS", "");
         if (!members.isBlank() && !environment.containsKey(NODES)) {
-            properties.put(
-                    NODES,
-                    MemberAddress.parseAll(members).stream()
-                            .map(MemberAddress::control)
-                            .collect(Collectors.joining(",")));
+            useMembers(
+                    MemberAddress.parseAll(members),
+                    environment.getOrDefault("LEVERET_NODE_NAME", "").strip(),
+                    properties);
         }
         String own = environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
         if (!own.isBlank()) {
@@ -68,6 +69,20 @@ final class AdminProperties {
             verifyClients(environment, properties);
         }
         return properties;
+    }
+
+    /** An admin with the settings of a node asks that node first, and answers health checks only for it. */
+    private static void useMembers(List<MemberAddress> members, String ownNode, Map<String, Object> properties) {
+        Predicate<MemberAddress> isOwn = each -> each.name().value().equals(ownNode);
+        properties.put(
+                NODES,
+                members.stream()
+                        .sorted(Comparator.comparing(each -> !isOwn.test(each)))
+                        .map(MemberAddress::control)
+                        .collect(Collectors.joining(",")));
+        if (members.stream().anyMatch(isOwn)) {
+            properties.put("leveret.own-node", ownNode);
+        }
     }
 
     /** The private key for HTTPS. The context needs it as a resolver. */

@@ -19,6 +19,13 @@ class AdminPropertiesTest {
     }
 
     @Test
+    void anAdminBesideANodeAsksItFirstAndAnswersForIt() {
+        assertThat(AdminProperties.of(Map.of("LEVERET_INITIAL_MEMBERS", "a@x=h1,b@x=h2", "LEVERET_NODE_NAME", "b@x")))
+                .containsEntry("LEVERET_NODES", "h2:15681,h1:15681")
+                .containsEntry("leveret.own-node", "b@x");
+    }
+
+    @Test
     void clientCertificatesAreDemandedOrTheAdminDoesNotStart() {
         Map<String, String> variables = new HashMap<>(Map.of(
                 "LEVERET_ADMIN_TLS_CERTIFICATE",

@@ -18,6 +18,9 @@ public interface BrokerQueries {
     /** One object. */
     <T> T get(ControlPath path, Class<T> type);
 
+    /** One object from the node of this name. No other node answers in its place. */
+    <T> T getFrom(String node, ControlPath path, Class<T> type);
+
     /** One object, or nothing when a node answers 404. */
     default <T> Optional<T> find(ControlPath path, Class<T> type) {
         try {

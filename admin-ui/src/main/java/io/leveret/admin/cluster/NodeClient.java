@@ -42,6 +42,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int UNAVAILABLE = 503;
     private static final int UNKNOWN = 504;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
+    private static final ControlPath MEMBERS = ControlPath.of("node", "process", "members");
 
     /** About a hundred objects. */
     private static final int IMPORTED_BYTES_PER_TIMEOUT = 16 << 10;
@@ -86,6 +87,32 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         byte[] body = checked(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
         return parsed(() -> json.readValue(body, type), path);
+    }
+
+    @Override
+    public <T> T getFrom(String name, ControlPath path, Class<T> type) {
+        List<String> problems = new ArrayList<>();
+        for (String address : nodes) {
+            if (name.equals(nameAt(address, problems))) {
+                ControlResponse answer =
+                        tryNode(address, new Call("GET", path, new byte[0], Map.of(), false), problems);
+                if (answer != null) {
+                    byte[] body = checked(answer).body();
+                    return parsed(() -> json.readValue(body, type), path);
+                }
+            }
+        }
+        problems.add(0, "no node named '" + name + "' answers");
+        throw new BrokerUnavailableException(String.join("; ", problems));
+    }
+
+    private @Nullable String nameAt(String address, List<String> problems) {
+        ControlResponse answer = tryNode(address, new Call("GET", MEMBERS, new byte[0], Map.of(), false), problems);
+        return answer == null
+                ? null
+                : parsed(() -> json.readTree(checked(answer).body()), MEMBERS)
+                        .at("/self/name")
+                        .asString("");
     }
 
     /** One object, unless its JSON is longer. A tree takes several times the memory of its text. */

@@ -18,7 +18,6 @@ import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -29,7 +28,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** /api/nodes and the health checks, which answer 200 or 503. */
+/** /api/nodes, and rebalancing. */
 @Api
 class NodeApi {
     private final BrokerQueries queries;
@@ -123,57 +122,5 @@ class NodeApi {
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> rebalance(@RequestParam(name = "by", required = false) @Nullable String by) {
         return ApiResponses.of(commands.apply(ClusterMutations.rebalance(by)));
-    }
-
-    @GetMapping("/aliveness-test/{vhost}")
-    Object aliveness(@PathVariable String vhost) {
-        return health(ControlPath.of("aliveness-test", vhost));
-    }
-
-    @GetMapping("/healthchecks/node")
-    Object nodeHealth() {
-        return health(ControlPath.of("healthchecks", "node"));
-    }
-
-    @GetMapping("/healthchecks/node/{name}")
-    Object nodeHealth(@PathVariable String name) {
-        return health(ControlPath.of("healthchecks", "node", name));
-    }
-
-    @GetMapping("/health/checks/{check:" + Api.HEALTH_CHECKS + "}")
-    Object health(@PathVariable String check) {
-        return health(ControlPath.of("health", "checks", check));
-    }
-
-    @GetMapping("/health/checks/port-listener/{port}")
-    Object portListener(@PathVariable String port, HttpServletRequest request) {
-        if (!port.matches("[0-9]{1,5}")) {
-            throw ApiProblem.badRequest("Invalid port");
-        }
-        int own = request.getLocalPort();
-        if (Integer.parseInt(port) == own) {
-            return Map.of("status", "ok", "port", own);
-        }
-        return health(ControlPath.of("health", "checks", "port-listener", port));
-    }
-
-    @GetMapping("/health/checks/protocol-listener/{protocol}")
-    Object protocolListener(@PathVariable String protocol) {
-        return health(ControlPath.of("health", "checks", "protocol-listener", protocol));
-    }
-
-    @GetMapping("/health/checks/certificate-expiration/{within}/{unit}")
-    Object certificateExpiration(@PathVariable String within, @PathVariable String unit) {
-        if (!within.matches("[0-9]{1,5}")) {
-            throw ApiProblem.badRequest("Invalid expiration value.");
-        }
-        if (!Set.of("days", "weeks", "months", "years").contains(unit)) {
-            throw ApiProblem.badRequest("Time unit not recognised. Use: days, weeks, months, years.");
-        }
-        return health(ControlPath.of("health", "checks", "certificate-expiration", within, unit));
-    }
-
-    private Object health(ControlPath path) {
-        return queries.get(path, Map.class);
     }
 }

@@ -55,12 +55,18 @@ class SafetyIT {
             operator.reads("#what-if", "Not safe to lose", "without the messages", QUEUE);
             operator.pictures("safety-what-if", 1400);
 
+            assertThat(check("node-is-mirror-sync-critical", 3)).isEqualTo(503);
+            assertThat(check("node-is-mirror-sync-critical", 1)).isEqualTo(200);
+
             cluster.kill(3);
+            assertThat(check("local-alarms", 3))
+                    .as("no other node answers for it")
+                    .isEqualTo(503);
             operator.opens("/queues/%2F/" + QUEUE);
             operator.reads("#verdict", "Incomplete", LEADER, "keep its disk");
             operator.picture("safety-queue");
             operator.opens("/");
-            operator.reads("#safety", "Incomplete", "keep its disk");
+            assertThat(operator.reads("#safety", "Incomplete", "keep its disk")).doesNotContain("nothing lost");
             operator.picture("safety-overview");
         }
         assertThat(messages()).isZero();
@@ -128,6 +134,11 @@ class SafetyIT {
                 cluster.http.send(request, HttpResponse.BodyHandlers.ofString()).body();
         cluster.api("DELETE", "/api/users/watcher", "");
         assertThat(seen).contains("\"safe\":false", "would stop").doesNotContain(QUEUE);
+    }
+
+    private int check(String name, int node) throws Exception {
+        return cluster.api("GET", "/api/health/checks/" + name + "?node=" + Cluster.name(node), "")
+                .status();
     }
 
     private long messages() throws Exception {

@@ -1,0 +1,81 @@
+package io.leveret.admin.node;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiProblem;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Map;
+import java.util.Set;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestParam;
+
+/** The health checks. They are about the node in the parameter {@code node}, or else about the admin's own node, if it has one. */
+@Api
+class HealthApi {
+    private final BrokerQueries queries;
+    private final String ownNode;
+
+    HealthApi(BrokerQueries queries, @Value("${leveret.own-node:}") String ownNode) {
+        this.queries = queries;
+        this.ownNode = ownNode;
+    }
+
+    @GetMapping("/aliveness-test/{vhost}")
+    Object aliveness(@PathVariable String vhost, @RequestParam(defaultValue = "") String node) {
+        return check(node, ControlPath.of("aliveness-test", vhost));
+    }
+
+    @GetMapping("/healthchecks/node")
+    Object ownHealth(@RequestParam(defaultValue = "") String node) {
+        return check(node, ControlPath.of("healthchecks", "node"));
+    }
+
+    @GetMapping("/healthchecks/node/{name}")
+    Object nodeHealth(@PathVariable String name) {
+        return queries.get(ControlPath.of("healthchecks", "node", name), Map.class);
+    }
+
+    @GetMapping("/health/checks/{check:" + Api.HEALTH_CHECKS + "}")
+    Object health(@PathVariable String check, @RequestParam(defaultValue = "") String node) {
+        return check(node, ControlPath.of("health", "checks", check));
+    }
+
+    @GetMapping("/health/checks/port-listener/{port}")
+    Object portListener(
+            @PathVariable String port, @RequestParam(defaultValue = "") String node, HttpServletRequest request) {
+        if (!port.matches("[0-9]{1,5}")) {
+            throw ApiProblem.badRequest("Invalid port");
+        }
+        int own = request.getLocalPort();
+        if (Integer.parseInt(port) == own) {
+            return Map.of("status", "ok", "port", own);
+        }
+        return check(node, ControlPath.of("health", "checks", "port-listener", port));
+    }
+
+    @GetMapping("/health/checks/protocol-listener/{protocol}")
+    Object protocolListener(@PathVariable String protocol, @RequestParam(defaultValue = "") String node) {
+        return check(node, ControlPath.of("health", "checks", "protocol-listener", protocol));
+    }
+
+    @GetMapping("/health/checks/certificate-expiration/{within}/{unit}")
+    Object certificateExpiration(
+            @PathVariable String within, @PathVariable String unit, @RequestParam(defaultValue = "") String node) {
+        if (!within.matches("[0-9]{1,5}")) {
+            throw ApiProblem.badRequest("Invalid expiration value.");
+        }
+        if (!Set.of("days", "weeks", "months", "years").contains(unit)) {
+            throw ApiProblem.badRequest("Time unit not recognised. Use: days, weeks, months, years.");
+        }
+        return check(node, ControlPath.of("health", "checks", "certificate-expiration", within, unit));
+    }
+
+    /** Another node's answer would let a rolling restart stop the only complete replica. */
+    private Object check(String asked, ControlPath path) {
+        String node = asked.isEmpty() ? ownNode : asked;
+        return node.isEmpty() ? queries.get(path, Map.class) : queries.getFrom(node, path, Map.class);
+    }
+}
