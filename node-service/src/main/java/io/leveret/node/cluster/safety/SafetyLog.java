@@ -60,7 +60,7 @@ public final class SafetyLog implements MetadataListener {
     private static void log(Failover failover, String queues) {
         String from = Objects.toString(failover.from(), "the former leader");
         switch (failover.kind()) {
-            case CLEAN -> LOG.info("failover from {} with all messages: this node now leads {}", from, queues);
+            case CLEAN -> LOG.info("failover from {} to a synchronised mirror: this node now leads {}", from, queues);
             case RECOVERED -> LOG.info("this node now leads {}, with the messages on its disk", queues);
             case UNCLEAN, FORCED ->
                 LOG.warn(
