@@ -19,7 +19,11 @@ final class RoutineFailures extends TurboFilter {
             // The caller has timed out, or its node is down.
             new Routine("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
             // In a partition Hazelcast refuses requests from members that it has removed. They merge again later.
-            new Routine("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"));
+            new Routine("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
+            // The other end of such a refusal. We deserialise no exception, so its request times out instead.
+            new Routine(
+                    "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
+                    "Resolving class java.lang.Illegal"));
 
     /** @param exception a part of its class name or message */
     private record Routine(String loggers, String exception) {}

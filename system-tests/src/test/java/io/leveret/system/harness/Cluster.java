@@ -332,7 +332,8 @@ public final class Cluster extends BrokerCluster {
         run(name, command, environment);
         if (!programs.equals(HOME)) {
             // Releases up to 1.0.0 log routine failures of Ratis and Hazelcast as errors.
-            ErrorLines.expect(" ERROR " + process(name).pid() + " .*(ServerNotReadyException|c.h.i.c.i.operations)");
+            ErrorLines.expect(" ERROR " + process(name).pid()
+                    + " .*(ServerNotReadyException|c.h.i.c.i.operations|InboundResponseHandler)");
         }
     }
 
