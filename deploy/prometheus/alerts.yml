@@ -196,7 +196,7 @@ groups:
         expr: leveret_disk_hanging == 1
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} does not answer"
+          summary: "The disk of {{ $labels.instance }} is not responding"
           description: >-
             Check the storage and the log of the kernel. The node goes on by itself when the disk answers.
 

@@ -8,7 +8,7 @@ kind: Secret
 data:
   {{- if not $auth.existingPasswordSecret }}
   {{- $key := include "leveret.passwordKey" . }}
-  {{- if not (kindIs "string" $auth.password) }}{{ fail "auth.password: it is not a text. Put it in quotes" }}{{ end }}
+  {{- if not (kindIs "string" $auth.password) }}{{ fail "auth.password: must be a string. Put it in quotes" }}{{ end }}
   {{ $key }}: {{ coalesce $auth.password (get $before $key | b64dec) (randAlphaNum 24) | b64enc | quote }}
   {{- end }}
   {{- if not $auth.existingErlangSecret }}

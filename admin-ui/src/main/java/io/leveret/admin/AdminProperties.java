@@ -3,6 +3,7 @@ package io.leveret.admin;
 import io.leveret.admin.web.PathPrefix;
 import io.leveret.admin.web.TrustedProxies;
 import io.leveret.model.MemberAddress;
+import io.leveret.model.Values;
 import io.leveret.model.server.PemKey;
 import io.leveret.model.settings.InvalidSettingsException;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 /** The properties of Spring that follow from the variables of Leveret. */
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
+    private static final String PORT = "LEVERET_ADMIN_PORT";
     private static final String VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
     private static final String PREFIX = "LEVERET_ADMIN_PATH_PREFIX";
@@ -55,6 +57,7 @@ final class AdminProperties {
             }
             properties.put("server.servlet.context-path", "/" + prefix);
         }
+        checkPort(environment.getOrDefault(PORT, ""));
         checkProxies(environment.getOrDefault(PROXIES, ""));
         String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {
@@ -91,6 +94,17 @@ final class AdminProperties {
                 environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), environment.get("LEVERET_ADMIN_TLS_PASSWORD"));
     }
 
+    /** With 0, Spring takes any free port. */
+    private static void checkPort(String port) {
+        try {
+            if (!port.isBlank() && !port.strip().equals("0")) {
+                Values.port(port);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingsException(List.of(PORT + ": " + e.getMessage()));
+        }
+    }
+
     private static void checkProxies(String list) {
         try {
             new TrustedProxies(list);
@@ -101,7 +115,8 @@ final class AdminProperties {
 
     private static String versions(String list) {
         if (!list.matches("(?i)tlsv1\\.[23](, *tlsv1\\.[23])*")) {
-            throw new InvalidSettingsException(List.of(VERSIONS + ": '" + list + "' is not TLSv1.3, TLSv1.2 or both"));
+            throw new InvalidSettingsException(
+                    List.of(VERSIONS + ": " + Values.invalid("TLS versions", list, "TLSv1.3, TLSv1.2 or both")));
         }
         return list.replaceAll("(?i) *tlsv", "TLSv");
     }
@@ -125,7 +140,7 @@ final class AdminProperties {
     private static boolean flag(Map<String, String> environment, String name) {
         String value = environment.getOrDefault(name, "").strip();
         if (!value.matches("|true|false")) {
-            throw new InvalidSettingsException(List.of(name + ": '" + value + "' is neither true nor false"));
+            throw new InvalidSettingsException(List.of(name + ": " + Values.invalid("value", value, "true or false")));
         }
         return value.equals("true");
     }

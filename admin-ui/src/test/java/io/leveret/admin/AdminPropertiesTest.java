@@ -9,6 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class AdminPropertiesTest {
     @Test
+    void anInvalidPortIsNamed() {
+        assertThatThrownBy(() -> AdminProperties.of(Map.of("LEVERET_ADMIN_PORT", "x")))
+                .hasMessageContaining("LEVERET_ADMIN_PORT: invalid port \"x\" (expected 1 to 65535)");
+        assertThat(AdminProperties.of(Map.of("LEVERET_ADMIN_PORT", "0"))).containsEntry("LEVERET_ADMIN_PORT", "0");
+    }
+
+    @Test
     void theAdminAsksAllMembersUnlessItsNodesAreGiven() {
         String members = "a@h1=h1,b@h2=[fd00::2]:1:2:3:4";
 

@@ -24,7 +24,7 @@ final class FreePorts {
                 return FROM + last;
             }
         }
-        throw new IllegalStateException("no port from " + FROM + " to " + (FROM + COUNT) + " is free");
+        throw new IllegalStateException("no free port from " + FROM + " to " + (FROM + COUNT));
     }
 
     private static boolean isFree(int port) {

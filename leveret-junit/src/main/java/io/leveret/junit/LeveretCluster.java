@@ -180,7 +180,7 @@ public final class LeveretCluster
 
     private void requireUnstarted() {
         if (running != null) {
-            throw new IllegalStateException("the cluster runs already. Configure it where its field is declared");
+            throw new IllegalStateException("the cluster is already running. Configure it where its field is declared");
         }
     }
 }

@@ -138,7 +138,7 @@ final class Programs {
         try (Stream<Path> all = Files.walk(folder)) {
             all.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());
         } catch (IOException | UncheckedIOException e) {
-            System.err.println("leveret-junit: " + folder + " is not deleted: " + e);
+            System.err.println("leveret-junit: cannot delete " + folder + ": " + e);
         }
     }
 }

@@ -75,8 +75,8 @@ final class RunningCluster {
                     .filter(line -> line.startsWith(queue + "\t"))
                     .map(line -> line.substring(queue.length() + 1))
                     .findFirst()
-                    .orElseThrow(() ->
-                            new IllegalArgumentException("there is no queue '" + queue + "' in the default vhost"));
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("queue '" + queue + "' not found in the default vhost"));
             Optional<Node> leader = nodes.stream()
                     .filter(each -> each.runs() && pid.startsWith("<" + each.name))
                     .findFirst();
@@ -92,7 +92,7 @@ final class RunningCluster {
         Node asked = nodes.stream()
                 .filter(Node::runs)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no node runs. Call restartKilledNodes() first"));
+                .orElseThrow(() -> new IllegalStateException("no node is running. Call restartKilledNodes() first"));
         Map<String, String> own = new HashMap<>(settings);
         own.put("LEVERET_NODE", asked.name);
         own.put("LEVERET_CTL_NAME", "rabbitmqctl");

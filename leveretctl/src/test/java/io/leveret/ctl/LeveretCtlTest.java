@@ -13,6 +13,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the errors that all commands have in common. */
 class LeveretCtlTest extends CtlTest {
     @Test
+    void jsonThatTheShellHasSplitAtTypographicQuotesGetsAHint() {
+        assertThat(run("set_policy", "p", ".*", "‘{“ha-mode”:", "“all”}’").err())
+                .startsWith("Error (argument validation): too many arguments.\n"
+                        + "The command line has typographic quotes: replace them with \" and '\n");
+        assertThat(run("set_policy", "p", ".*", "{", "}").err()).doesNotContain("typographic");
+    }
+
+    @Test
     void errorsInTheCommandLineShowTheUsage() {
         String usage = "\nUsage\n\nrabbitmqctl [--node <node>] [--longnames] [--quiet] set_policy"
                 + " [--vhost <vhost>] [--priority <priority>] [--apply-to <apply-to>] [--dry-run] <name> <pattern> <definition>\n";
@@ -64,10 +72,10 @@ class LeveretCtlTest extends CtlTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "node2                 | LEVERET_CONTROL must be host:port, but it is 'node2'.",
-                "[fd00::1]             | LEVERET_CONTROL must be host:port, but it is '[fd00::1]'.",
-                "http://node2:15681    | LEVERET_CONTROL must be host:port, but it is 'http://node2:15681'.",
-                "node2:70000           | LEVERET_CONTROL has the port '70000'. Ports are 1 to 65535.",
+                "node2                 | LEVERET_CONTROL: invalid address \"node2\" (expected host:port)",
+                "[fd00::1]             | LEVERET_CONTROL: invalid address \"[fd00::1]\" (expected host:port)",
+                "http://node2:15681    | LEVERET_CONTROL: invalid address \"http://node2:15681\" (expected host:port)",
+                "node2:70000           | LEVERET_CONTROL: invalid port \"70000\" (expected 1 to 65535)",
             })
     void aWrongControlAddressIsOneLine(String address, String message) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.node.amqp.server.ConnectionRegistry;
@@ -90,7 +91,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private static final Duration MARKS_WITHIN = Duration.ofSeconds(5);
     private static final Duration CLIENTS_GONE_WITHIN = Duration.ofSeconds(3);
     private static final String PAUSED = "this node is paused: it has no majority of the cluster";
-    private static final String DISK_HANGS = "this node is suspended: its disk does not answer";
+    private static final String DISK_HANGS = "this node is suspended: its disk is not responding";
     private static final String STOPPING = "broker forced connection closure with reason 'shutdown'";
 
     /** Hears when this node stops serving because it has no majority, and when it serves again. */
@@ -335,9 +336,8 @@ final class Broker implements MemberCommands.OpenBroker {
 
     private void startReplicas(SeenProcesses seen) throws IOException, InterruptedException, ExecutionException {
         if (config.isWitness() && store.cluster().load(config.nodeName()).replicas() > 0) {
-            throw new IOException(
-                    "LEVERET_ROLE: " + config.nodeName()
-                            + " holds queues, so it cannot become a witness. Start it as before and reset it, or let the cluster forget it");
+            throw new IOException("LEVERET_ROLE: " + config.nodeName() + " holds queues, so it cannot become a witness."
+                    + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
         }
         replicas.deliveredAtStop().takeFrom(data.path());
         boolean isReturning = new Rejoin(settings.metadata(data.path())).isReturning();
@@ -390,7 +390,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
         @Override
         public void majorityBack() {
-            LOG.info("this node belongs to a majority again");
+            LOG.info("this node has regained a majority of the cluster, and resumes service");
             connections().accept();
             pauses.paused(false);
         }
@@ -429,14 +429,14 @@ final class Broker implements MemberCommands.OpenBroker {
         // A client that does not answer must not delay the handover of leaders.
         waitFor(connections().closeAll(STOPPING), CLIENTS_GONE_WITHIN, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSync());
-        waitFor(replicas.endDeliveries(), CLIENTS_GONE_WITHIN, "some queues did not end their deliveries");
+        waitFor(replicas.endDeliveries(), CLIENTS_GONE_WITHIN, "some queues did not stop delivering");
         // The others end their links to a node that has left.
-        waitFor(progress.lastRound(), MARKS_WITHIN, "the progress of the other nodes was not stored");
+        waitFor(progress.lastRound(), MARKS_WITHIN, "the progress of the other nodes was not saved");
         if (store.hasMajority()) {
             waitFor(
                     replicas.stop(MOVE_WITHIN.toNanos()),
                     MOVE_WITHIN.multipliedBy(2),
-                    "some leaders were not handed over");
+                    "some queue leaders were not transferred");
         }
 
         replicas.deliveredAtStop().storeIn(data.path());
@@ -448,7 +448,7 @@ final class Broker implements MemberCommands.OpenBroker {
         try {
             stage.toCompletableFuture().get(longest.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("{} before this node stopped: {}", otherwise, e.toString());
+            LOG.warn("shutdown: {} ({})", otherwise, Causes.describe(e));
         }
     }
 

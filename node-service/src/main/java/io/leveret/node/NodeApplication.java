@@ -1,5 +1,6 @@
 package io.leveret.node;
 
+import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.model.settings.InvalidSettingsException;
 import io.leveret.model.settings.RabbitMqSettings;
@@ -85,10 +86,10 @@ public final class NodeApplication {
     private static void awaitAdmin(Map<String, String> settings) {
         try {
             if (!new AdminPort(settings).awaitOpen(ADMIN_START_SECONDS)) {
-                LOG.warn("the admin has not opened its port after {} s", ADMIN_START_SECONDS);
+                LOG.warn("the admin is still not listening after {} s: see its log", ADMIN_START_SECONDS);
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("LEVERET_ADMIN_PORT is no port: {}", e.getMessage());
+            LOG.warn("LEVERET_ADMIN_PORT: {}", e.getMessage());
         } catch (InterruptedException e) {
             Interruption.keep();
         }
@@ -104,7 +105,7 @@ public final class NodeApplication {
             new ApplicationPid().write(file);
             file.deleteOnExit();
         } catch (IOException e) {
-            LOG.warn("LEVERET_PID_FILE: {} cannot be written: {}", name, e.toString());
+            LOG.warn("LEVERET_PID_FILE: cannot write {}: {}", name, Causes.describe(e));
         }
     }
 
@@ -120,7 +121,7 @@ public final class NodeApplication {
     }
 
     private static void end(int status, Throwable cause) {
-        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        String reason = Causes.describe(cause);
         System.err.println("this node cannot start: " + reason.replace('\n', ' '));
         System.exit(status);
     }

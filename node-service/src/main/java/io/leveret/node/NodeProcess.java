@@ -147,7 +147,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
             if (!isStopAsked) {
                 throw e;
             }
-            LOG.info("the broker was stopped while it started");
+            LOG.info("the broker was stopped during startup");
         }
     }
 
@@ -164,7 +164,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                     started = open();
                     broker = started;
                     if (isStopAsked) {
-                        throw new IllegalStateException("the broker was stopped while it started");
+                        throw new IllegalStateException("the broker was stopped during startup");
                     }
                 } while (!start(started));
                 isRunning = true;
@@ -172,7 +172,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                 throw new IllegalStateException(e.getMessage(), e);
             } catch (InterruptedException e) {
                 Interruption.keep();
-                throw new IllegalStateException("interrupted while the broker started", e);
+                throw new IllegalStateException("interrupted during startup", e);
             } finally {
                 if (!isRunning) {
                     state.stopped();

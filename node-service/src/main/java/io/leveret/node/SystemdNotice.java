@@ -15,7 +15,7 @@ final class SystemdNotice {
     static final String SOCKET = "NOTIFY_SOCKET";
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotice.class);
-    private static final String FAILED = "systemd may go on waiting for this node, because systemd-notify {}";
+    private static final String FAILED = "systemd was not notified that this node is ready: systemd-notify {}";
     private static final int WAIT_SECONDS = 10;
 
     private SystemdNotice() {}
@@ -26,12 +26,12 @@ final class SystemdNotice {
                     new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
             if (!notice.waitFor(WAIT_SECONDS, TimeUnit.SECONDS)) {
                 notice.destroyForcibly();
-                LOG.warn(FAILED, "did not end");
+                LOG.warn(FAILED, "timed out");
             } else if (notice.exitValue() != 0) {
-                LOG.warn(FAILED, "ended with status " + notice.exitValue());
+                LOG.warn(FAILED, "exited with status " + notice.exitValue());
             }
         } catch (IOException e) {
-            LOG.warn(FAILED, "did not start: " + e.getMessage());
+            LOG.warn(FAILED, "failed to start: " + e.getMessage());
         } catch (InterruptedException e) {
             Interruption.keep();
         }

@@ -81,7 +81,7 @@ public final class Training {
                 run(folder, messages);
             }
         } catch (Exception e) {
-            LOG.warn("the warm-up has failed, so the first messages will be slower: {}", e.toString());
+            LOG.warn("JIT warm-up failed, so the first messages will be slower: {}", e.toString());
         }
     }
 
@@ -190,7 +190,7 @@ public final class Training {
             publisher.waitForConfirmsOrDie(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
         }
         if (!delivered.await(SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new TimeoutException("the messages were not delivered");
+            throw new TimeoutException("timed out waiting for the warm-up messages");
         }
     }
 }

@@ -125,7 +125,7 @@ class HangingDiskTest {
 
     @Test
     void theQueuesMoveAndTheNodeComesBackByItself() throws Exception {
-        ErrorLines.expect("the disk hangs");
+        ErrorLines.expect("disk is not responding");
         startAll();
         await().until(() -> brokers.stream().anyMatch(each -> store(each).isRaftLeader()));
         Broker hanging = brokers.stream()

@@ -17,7 +17,7 @@ public record MemberAddress(
     private static final int LINK_PORT = 25_672;
     private static final int HAZELCAST_PORT = 5_701;
     private static final int RAFT_PORT = 25_681;
-    private static final int PORT_MAX = 65_535;
+
     private static final int PARTS = 5;
     /** A colon that is not part of an IPv6 address in brackets. */
     private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
@@ -37,7 +37,13 @@ public record MemberAddress(
         NodeName name = new NodeName(text.substring(0, equals).strip());
         return parts.length == 1
                 ? new MemberAddress(name, parts[0], LINK_PORT, HAZELCAST_PORT, RAFT_PORT, CONTROL_PORT)
-                : new MemberAddress(name, parts[0], port(parts[1]), port(parts[2]), port(parts[3]), port(parts[4]));
+                : new MemberAddress(
+                        name,
+                        parts[0],
+                        Values.port(parts[1]),
+                        Values.port(parts[2]),
+                        Values.port(parts[3]),
+                        Values.port(parts[4]));
     }
 
     /**
@@ -49,14 +55,6 @@ public record MemberAddress(
         return list.isBlank()
                 ? List.of()
                 : Stream.of(list.split(",")).map(each -> parse(each.strip())).toList();
-    }
-
-    private static int port(String digits) {
-        int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
-        if (port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException("'" + digits + "' is not a port from 1 to " + PORT_MAX);
-        }
-        return port;
     }
 
     /** The address of the control API, as {@code host:port}. */

@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ public record ClusterSettings(
         try {
             return Files.readString(Path.of(secretFile)).strip();
         } catch (IOException unreadable) {
-            throw new IllegalStateException("cannot read the secret in " + secretFile, unreadable);
+            throw new IllegalStateException(
+                    "LEVERET_SECRET_FILE: " + Causes.cannotRead(secretFile, unreadable), unreadable);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import io.leveret.model.Causes;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.ControlRequest;
@@ -57,7 +58,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     public NodeClient(ClusterSettings settings, Caller caller, JsonMapper json, Clock clock) {
         if (settings.nodes().isEmpty()) {
-            throw new IllegalStateException("LEVERET_NODES names no node");
+            throw new IllegalStateException(
+                    "LEVERET_NODES is empty: set it to the host:port of the nodes' control API");
         }
         this.nodes = List.copyOf(settings.nodes());
         this.settings = settings;
@@ -102,7 +104,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 }
             }
         }
-        problems.add(0, "no node named '" + name + "' answers");
+        problems.add(0, "node '" + name + "' is unknown or not responding");
         throw new BrokerUnavailableException(String.join("; ", problems));
     }
 
@@ -175,7 +177,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 return answer;
             }
         }
-        throw new BrokerUnavailableException("no node answers: " + String.join("; ", problems));
+        throw new BrokerUnavailableException("no node is available: " + String.join("; ", problems));
     }
 
     /** Returns null when the node has done nothing, so that the next one may be tried. */
@@ -187,7 +189,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                             .withHeaders(call.headers()),
                     http);
             if (answer.status() == UNAVAILABLE && isUnavailable(answer)) {
-                problems.add(node + " says: " + error(answer).reason());
+                problems.add(node + ": " + error(answer).reason());
                 return null;
             }
             // A node may fail after it has made the change.
@@ -196,19 +198,19 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             }
             return answer;
         } catch (ConnectException | HttpConnectTimeoutException unreachable) {
-            problems.add(node + " cannot be reached");
+            problems.add(Causes.requestFailed(node, timeout(call), unreachable));
             return null;
         } catch (PlainNodeException | SSLHandshakeException unsent) {
-            problems.add(node + " was not asked: " + unsent.getMessage());
+            problems.add("cannot connect to " + node + " with TLS: " + Causes.describe(unsent));
             return null;
         } catch (InterruptedIOException stopping) {
             throw new BrokerUnavailableException("interrupted while waiting for " + node);
         } catch (IOException lost) {
             if (call.isChange()) {
-                throw new UnknownOutcomeException(
-                        node + " did not answer; it is not known whether the change was made");
+                throw new UnknownOutcomeException(Causes.requestFailed(node, timeout(call), lost)
+                        + "; it is not known whether the change was made");
             }
-            problems.add(node + " did not answer");
+            problems.add(Causes.requestFailed(node, timeout(call), lost));
             return null;
         }
     }
@@ -231,8 +233,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     private void refuseWrongSecret(ControlResponse answer) {
         if (answer.status() == 401 && error(answer).error().equals(ControlSignature.REFUSED)) {
-            throw new BrokerUnavailableException(answer.uri().getAuthority() + " does not accept this secret: "
-                    + error(answer).reason());
+            throw new BrokerUnavailableException(
+                    answer.uri().getAuthority() + " refused the admin's request (HTTP 401): "
+                            + error(answer).reason());
         }
     }
 
@@ -246,7 +249,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             Map<?, ?> fields = json.readValue(body, Map.class);
             return new ApiError(text(fields.get("error"), "error"), text(fields.get("reason"), body));
         } catch (JacksonException notJson) {
-            return new ApiError("error", body.isBlank() ? "status " + answer.status() : body);
+            return new ApiError("error", body.isBlank() ? "HTTP " + answer.status() : body);
         }
     }
 
@@ -271,8 +274,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         try {
             return reading.read();
         } catch (JacksonException odd) {
-            throw new BrokerUnavailableException("the answer to " + path + " cannot be read ("
-                    + odd.getOriginalMessage() + "); do versions differ?");
+            throw new BrokerUnavailableException("invalid response to " + path + " (" + odd.getOriginalMessage()
+                    + "). Check that the admin and the nodes are at most one release apart");
         }
     }
 }

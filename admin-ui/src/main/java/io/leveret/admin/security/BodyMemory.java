@@ -70,8 +70,9 @@ public final class BodyMemory {
             if (bytes > bodyBytesMax()) {
                 throw new RefusedException(
                         413,
-                        "the body needs an admin with a heap of " + ((bytes * COPIES) >> 20) + " MiB, and this one has "
-                                + (heapBytes >> 20) + ". Send it in parts, or raise -Xmx in LEVERET_ADMIN_JAVA_OPTS");
+                        "the request body needs an admin with a heap of " + ((bytes * COPIES) >> 20)
+                                + " MiB, and this one has " + (heapBytes >> 20)
+                                + ". Send it in parts, or raise -Xmx in LEVERET_ADMIN_JAVA_OPTS");
             }
             int wanted =
                     (int) Math.min(allKib, (bytes * COPIES + Math.min(bytes * VALUE_GROWTH, VALUES_BYTES_MAX)) / KIB);

@@ -94,7 +94,7 @@ class NodeClientTest {
             NodeClient client = client(FakeNode.SECRET, address);
             assertThatThrownBy(() -> client.get(NAME, NamedView.class))
                     .isInstanceOf(BrokerUnavailableException.class)
-                    .hasMessageContaining(address + " cannot be reached");
+                    .hasMessageContaining("cannot connect to " + address + ": connection refused");
         }
     }
 
@@ -103,7 +103,7 @@ class NodeClientTest {
         NodeClient client = client("another", first.address());
         assertThatThrownBy(() -> client.get(NAME, NamedView.class))
                 .isInstanceOf(BrokerUnavailableException.class)
-                .hasMessageContaining("does not accept this secret");
+                .hasMessageContaining("refused the admin's request (HTTP 401)");
     }
 
     @Test

@@ -24,7 +24,7 @@ class FederationPagesTest extends WithoutBrowserTest {
                         "upstream", "north",
                         "id", "0a1b2c3d",
                         "status", "error",
-                        "error", "the user or the password is wrong",
+                        "error", "wrong user name or password",
                         "uri", "amqp://north")));
         NODE.shows(
                 "/parameters/federation-upstream",
@@ -36,7 +36,7 @@ class FederationPagesTest extends WithoutBrowserTest {
         logIn("guest", "pw");
         String page = get("/federation").body();
         assertThat(page)
-                .contains("queue orders at amqp://north", "the user or the password is wrong")
+                .contains("queue orders at amqp://north", "wrong user name or password")
                 .doesNotContain("secret");
         NODE.on("PUT /parameters/federation-upstream/%2F/new", request -> FakeNode.empty(201));
         post(

@@ -24,7 +24,7 @@ class ShovelPagesTest extends WithoutBrowserTest {
                                 "src_queue", "orders",
                                 "messages_waiting", 12,
                                 "lag_seconds", 1,
-                                "reason", "the user or the password is wrong"),
+                                "reason", "wrong user name or password"),
                         Map.of(
                                 "name", "fixed",
                                 "vhost", "/",
@@ -34,7 +34,7 @@ class ShovelPagesTest extends WithoutBrowserTest {
         logIn("guest", "pw");
         String page = get("/shovels").body();
         assertThat(page)
-                .contains("backup", "queue orders", "the user or the password is wrong")
+                .contains("backup", "queue orders", "wrong user name or password")
                 .contains("12 messages and 1 second behind")
                 .contains("Static: change it in /etc/shovels.json on rabbit1@localhost")
                 .containsOnlyOnce("value=\"delete\"");

@@ -40,11 +40,11 @@ final class BackupQueue {
     static String fault(Answer answer, String member) {
         if (!answer.isOk()) {
             return answer.isMissing()
-                    ? "a node must be upgraded first, because its release cannot do this"
+                    ? "a node runs an older release, which does not support this operation. Upgrade it first"
                     : answer.reason();
         }
         JsonNode value = answer.body().path(member);
-        return value.isMissingNode() ? "the answer of the node was cut off" : "";
+        return value.isMissingNode() ? "truncated response from the node" : "";
     }
 
     /** Shows that a long queue makes progress. */

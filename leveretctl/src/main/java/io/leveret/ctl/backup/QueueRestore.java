@@ -37,7 +37,7 @@ final class QueueRestore {
     /** Why a first run must not fill this queue; empty if it may. */
     String obstacle() {
         if (send(1, List.of())) {
-            return held > 0 ? "it has messages already, and must be absent or empty" : "";
+            return held > 0 ? "it already has messages, and must be absent or empty" : "";
         }
         return isGone ? "" : fault;
     }
@@ -99,7 +99,7 @@ final class QueueRestore {
     }
 
     private String whyIncomplete() {
-        return fault.isEmpty() ? "the queue counts another number than the backup" : fault;
+        return fault.isEmpty() ? "the queue's message count differs from the backup's" : fault;
     }
 
     /** One line for people. */

@@ -70,8 +70,8 @@ public final class Restore {
         if (progress.path("complete").asBoolean(false)) {
             throw CtlFailure.error(
                     CtlFailure.DATA,
-                    "This cluster has restored this backup already. To get its messages a second time, run 'clear_global_parameter "
-                            + mark + "' first.");
+                    "This cluster has already restored this backup."
+                            + " To get its messages a second time, run 'clear_global_parameter " + mark + "' first.");
         }
         call.say("An earlier restore of this backup was not finished. This one resumes it.");
         return progress;
@@ -81,7 +81,7 @@ public final class Restore {
         String obstacle = queue.obstacle();
         if (!obstacle.isEmpty()) {
             throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "Cannot fill " + queue + ": " + obstacle + ". Nothing was changed.");
+                    CtlFailure.UNAVAILABLE, "Cannot restore " + queue + ": " + obstacle + ". Nothing was changed.");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.ctl.client;
 
+import io.leveret.model.Causes;
 import io.leveret.model.settings.Cookie;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
         } catch (IOException e) {
             throw new CtlFailure(
                     CtlFailure.UNAVAILABLE,
-                    "Error: the cluster's secret cannot be read from " + file
+                    "Error: cluster secret: " + Causes.cannotRead(file, e)
                             + ". Set LEVERET_SECRET_FILE, LEVERET_SECRET or RABBITMQ_ERLANG_COOKIE.");
         }
     }

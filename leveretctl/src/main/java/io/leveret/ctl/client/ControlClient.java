@@ -1,5 +1,6 @@
 package io.leveret.ctl.client;
 
+import io.leveret.model.Causes;
 import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlResponse;
 import io.leveret.model.control.ControlSignature;
@@ -44,8 +45,8 @@ public final class ControlClient {
         return new ControlClient(address, secret, isTlsRequired, 0);
     }
 
-    /** The node's answer, with its version of the control API. */
-    public record Answer(int status, JsonNode body, int version) {
+    /** The node's answer, with its version of the control API, and the path of the request. */
+    public record Answer(int status, JsonNode body, int version, String path) {
         public boolean isOk() {
             return status < 300;
         }
@@ -59,7 +60,7 @@ public final class ControlClient {
             if (reason.isArray()) {
                 return reason.values().stream().map(word -> word.asString("")).collect(Collectors.joining(" "));
             }
-            return reason.asString("status " + status);
+            return reason.asString("HTTP " + status);
         }
 
         String error() {
@@ -96,13 +97,13 @@ public final class ControlClient {
         byte[] bytes = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
         Answer answer;
         try {
-            answer = send(method, "/control" + path, bytes, reason);
+            answer = send(method, path, bytes, reason);
         } catch (SocketTimeoutException e) {
             throw new CtlFailure(
                     CtlFailure.TIMED_OUT,
                     "Error: operation on node " + node() + " timed out. Timeout value used: " + timeoutMillis);
         } catch (IOException e) {
-            throw new NodeUnreachable(address, String.valueOf(e.getMessage()));
+            throw new NodeUnreachable(address, Causes.describe(e));
         }
         if (answer.status == 503 && answer.reason().equals(STOPPED)) {
             throw new UsageFailure("Error: this command requires the 'rabbit' app to be running on the target node. "
@@ -119,21 +120,30 @@ public final class ControlClient {
         if (answer.isOk()) {
             return answer;
         }
-        if (answer.isMissing() && answer.version() < ControlVersion.CURRENT) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "not_found\nThe node runs an earlier release, which may lack this command.");
+        if (!answer.isMissing()) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.reason());
         }
-        throw CtlFailure.error(CtlFailure.UNAVAILABLE, answer.isMissing() ? "not_found" : answer.reason());
+        // Scripts match the first line, which is all that rabbitmqctl prints.
+        throw CtlFailure.error(
+                CtlFailure.UNAVAILABLE,
+                "not_found\n"
+                        + NotFound.describe(
+                                answer.path(), answer.body().path("reason").asString(""))
+                        + (answer.version() < ControlVersion.CURRENT
+                                ? "\nThe node runs an earlier release, which may lack this command."
+                                : ""));
     }
 
-    private Answer send(String method, String target, byte[] body, String reason) throws IOException {
+    private Answer send(String method, String path, byte[] body, String reason) throws IOException {
         ControlRequest request = ControlRequest.of(
-                        address.authority(), method, target, body, Duration.ofMillis(timeoutMillis))
+                        address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
                 .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
         ControlResponse response = signed().send(request, UrlTransport::send);
         return new Answer(
-                response.status(), parsed(response.body()), ControlVersion.of(response.header(ControlVersion.HEADER)));
+                response.status(),
+                parsed(response.body()),
+                ControlVersion.of(response.header(ControlVersion.HEADER)),
+                path);
     }
 
     private synchronized SignedClient signed() {

@@ -39,7 +39,7 @@ public final class Json {
         try (JsonParser in = factory.createParser(ObjectReadContext.empty(), bytes)) {
             JsonNode tree = in.nextToken() == null ? JsonNodeFactory.instance.missingNode() : read(in);
             if (in.nextToken() != null) {
-                throw new StreamReadException(in, "more text follows the value");
+                throw new StreamReadException(in, "unexpected text after the JSON value");
             }
             return tree;
         }

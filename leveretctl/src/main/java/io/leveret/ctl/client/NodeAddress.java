@@ -1,6 +1,7 @@
 package io.leveret.ctl.client;
 
 import io.leveret.model.MemberAddress;
+import io.leveret.model.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -23,7 +24,7 @@ public record NodeAddress(String node, String host, int port) {
     private static final int PORT_BASE = 15680;
     private static final int PORT_USUAL = MemberAddress.CONTROL_PORT;
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int PORT_MAX = 65_535;
+
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/\\s]+):([0-9]+)");
 
     /** @param given the name of the node, with or without {@code @host} */
@@ -36,7 +37,7 @@ public record NodeAddress(String node, String host, int port) {
             Matcher address = HOST_AND_PORT.matcher(control.strip());
             if (!address.matches()) {
                 throw new CtlFailure(
-                        CtlFailure.USAGE, "Error: LEVERET_CONTROL must be host:port, but it is '" + control + "'.");
+                        CtlFailure.USAGE, "Error: LEVERET_CONTROL: " + Values.invalid("address", control, "host:port"));
             }
             return new NodeAddress(node, address.group(1), port(address.group(2)));
         }
@@ -71,12 +72,11 @@ public record NodeAddress(String node, String host, int port) {
     }
 
     private static int port(String digits) {
-        int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
-        if (port < 1 || port > PORT_MAX) {
-            throw new CtlFailure(
-                    CtlFailure.USAGE, "Error: LEVERET_CONTROL has the port '" + digits + "'. Ports are 1 to 65535.");
+        try {
+            return Values.port(digits);
+        } catch (IllegalArgumentException e) {
+            throw new CtlFailure(CtlFailure.USAGE, "Error: LEVERET_CONTROL: " + e.getMessage());
         }
-        return port;
     }
 
     private static int byRule(String node) {

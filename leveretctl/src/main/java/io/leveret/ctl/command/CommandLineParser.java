@@ -71,7 +71,8 @@ public final class CommandLineParser {
             throw new UsageFailure("Error (argument validation): not enough arguments.");
         }
         if (count > verb.arguments().max()) {
-            throw new UsageFailure("Error (argument validation): too many arguments.");
+            throw new UsageFailure(
+                    "Error (argument validation): too many arguments." + QuoteHint.of(String.join(" ", arguments)));
         }
         return new Parts(parts.words().subList(1, count + 1), parts.options());
     }

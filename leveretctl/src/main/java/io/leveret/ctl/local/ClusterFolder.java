@@ -69,7 +69,7 @@ record ClusterFolder(Path path) {
                 .mapToObj(LocalNode::new)
                 .filter(each -> !taken.contains(each))
                 .findFirst()
-                .orElseThrow(() -> new LocalFailure("there are ports for 9 nodes"));
+                .orElseThrow(() -> new LocalFailure("a local cluster can have at most 9 nodes"));
         Files.createDirectories(of(node.name()));
         if (isWitness) {
             Files.writeString(of(node.name()).resolve("witness"), "");

@@ -1,6 +1,7 @@
 package io.leveret.ctl.local;
 
 import io.leveret.ctl.command.Await;
+import io.leveret.model.Values;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -117,7 +118,7 @@ final class Launcher {
     private String port(String name, String byDefault, LocalNode node) {
         String first = setting(name, byDefault);
         if (!first.matches("none|\\d{1,5}")) {
-            throw new LocalFailure(name + " must be one port, that of the first node, but is '" + first + "'");
+            throw new LocalFailure(name + ": " + Values.invalid("port", first, "one port, that of the first node"));
         }
         return first.equals("none") ? first : Integer.toString(Integer.parseInt(first) + node.number() - 1);
     }

@@ -43,7 +43,7 @@ final class LocalCluster {
                                 .over(settingsFile())
                                 .variables())) {
             err.println(
-                    "The settings differ from those of the last 'up'. A process that runs gets them at its next start.");
+                    "The settings differ from those of the last 'up'. Running processes get them at their next start.");
         }
         given.store(settingsFile());
         programs.install(isRunning, out);
@@ -159,7 +159,7 @@ final class LocalCluster {
         String process =
                 name.equals(Launcher.ADMIN) ? name : folder.member(name).name();
         if (!processes.runs(process)) {
-            throw new LocalFailure(process + " does not run in " + folder.path());
+            throw new LocalFailure(process + " is not running in " + folder.path());
         }
         return process;
     }
@@ -211,8 +211,8 @@ final class LocalCluster {
 
     private void warnOfTwo() throws IOException {
         if (folder.nodes().size() == 2) {
-            out.println("  A cluster of two stops when either node does. 'bin/leveret add --witness' cures that:"
-                    + " see docs/operating/clustering.md");
+            out.println("  A cluster of two stops when either node does."
+                    + " 'bin/leveret add --witness' prevents that: see" + " docs/operating/clustering.md");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.ctl.local;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -70,7 +71,7 @@ public final class LocalCommand {
         } catch (LocalFailure e) {
             err.println("leveret: " + e.getMessage());
         } catch (IOException | UncheckedIOException e) {
-            err.println("leveret: " + e);
+            err.println("leveret: " + Causes.describe(e));
         }
         return EXIT_FAILED;
     }

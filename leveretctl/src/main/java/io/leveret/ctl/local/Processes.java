@@ -93,7 +93,8 @@ final class Processes {
         find(name).ifPresent(process -> {
             process.destroyForcibly();
             if (!Await.until(KILL_SECONDS, () -> !isLiving(process))) {
-                throw new LocalFailure(name + ", process " + process.pid() + ", does not end. Is it another user's?");
+                throw new LocalFailure(name + " (process " + process.pid()
+                        + ") did not exit after SIGKILL. Check whether it belongs to another user");
             }
         });
         Files.deleteIfExists(pidFile(name));

@@ -14,7 +14,7 @@ final class AlarmLines {
         String sentence() {
             return switch (resource) {
                 case "memory" -> "Memory alarm on node " + node;
-                case HANG -> "The disk does not answer on node " + node;
+                case HANG -> "The disk is not responding on node " + node;
                 default -> "Free disk space alarm on node " + node;
             };
         }

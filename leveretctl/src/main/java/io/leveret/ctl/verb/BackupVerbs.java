@@ -12,6 +12,7 @@ import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.Causes;
 import io.leveret.model.definition.QueueKind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,7 +69,8 @@ final class BackupVerbs {
         try {
             work.run(call, new BackupFolder(Path.of(call.argument(0))));
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "Cannot use the directory " + call.argument(0) + ": " + e);
+            throw CtlFailure.error(
+                    CtlFailure.SOFTWARE, "Cannot use the directory " + call.argument(0) + ": " + Causes.describe(e));
         }
     }
 
@@ -123,7 +125,7 @@ final class BackupVerbs {
         Manifest manifest = folder.verify();
         if (call.has("verify-only")) {
             call.tell(
-                    "The backup of " + manifest.finished() + " is whole: " + manifest.content() + ".",
+                    "The backup of " + manifest.finished() + " is intact: " + manifest.content() + ".",
                     manifest.counts("ok"));
         } else {
             new Restore(call, folder, manifest).run();

@@ -8,6 +8,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.Causes;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import io.leveret.model.view.ImportProgress;
@@ -72,7 +73,7 @@ final class DefinitionVerbs {
         try {
             Files.writeString(Path.of(call.argument(0)), definitions.toString());
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.SOFTWARE, "cannot write " + call.argument(0) + ": " + e.getMessage());
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "cannot write " + call.argument(0) + ": " + Causes.describe(e));
         }
     }
 

@@ -220,7 +220,7 @@ public final class ListingVerbs {
         if (lacksFigures.test(shown)) {
             throw CtlFailure.error(
                     CtlFailure.TIMED_OUT,
-                    "Some queues are unresponsive, so their cells are empty. See list_unresponsive_queues");
+                    "Some queues did not respond, so their columns are empty. See list_unresponsive_queues");
         }
     }
 

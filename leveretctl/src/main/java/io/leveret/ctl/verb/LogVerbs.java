@@ -92,7 +92,7 @@ public final class LogVerbs {
         follow(call, "/node/log", () -> call.say("Streaming logs from node " + call.node() + " ..."), slice -> {
             long missed = slice.path("missed").asLong(0);
             if (missed > 0) {
-                String note = "(" + missed + " lines came too fast to be shown)";
+                String note = "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
                 call.tell(note, Texts.of(note));
             }
             slice.path("items").forEach(line -> call.tell(line.asString(""), line));
@@ -137,7 +137,7 @@ public final class LogVerbs {
         call.say("Rotating logs for node " + call.node() + " ...");
         if (!answer.path("rotated").asBoolean(false)) {
             call.tell(
-                    "This has no effect, because the node logs to standard output. LEVERET_LOG_FILE gives it a file",
+                    "This has no effect, because the node logs to standard output. Set LEVERET_LOG_FILE to log to a file",
                     answer);
         }
     }

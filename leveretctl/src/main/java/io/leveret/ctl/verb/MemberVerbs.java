@@ -119,11 +119,10 @@ final class MemberVerbs {
             String to = names.get(i + 1);
             if (from.equals(call.node())) {
                 change(call, "rename", Map.of("name", to));
-                call.print("End the process of " + from + ", and start it as " + to + " with the same data directory");
+                call.print("Stop the process of " + from + ", and start it as " + to + " with the same data directory");
             } else {
-                call.print(
-                        "Renaming " + from
-                                + " has no effect here, because a node tells its new name itself. Run the command there, on one node at a time");
+                call.print("Renaming " + from + " has no effect here, because each node renames itself."
+                        + " Run the command on that node, on one node at a time");
             }
         }
     }

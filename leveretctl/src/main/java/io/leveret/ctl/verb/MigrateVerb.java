@@ -9,6 +9,7 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.Causes;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
@@ -104,7 +105,7 @@ final class MigrateVerb {
         try {
             return ControlClient.JSON.readTree(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
-            throw CtlFailure.error(CtlFailure.DATA, "cannot read " + file + ": " + e.getMessage());
+            throw CtlFailure.error(CtlFailure.DATA, Causes.cannotRead(file, e));
         } catch (JacksonException e) {
             throw CtlFailure.error(CtlFailure.DATA, file + " is not JSON: " + e.getOriginalMessage());
         }

@@ -38,7 +38,7 @@ final class NodeStatus {
             call.print(heading("Paused"));
             call.print(
                     "Node " + call.node()
-                            + " is paused and serves no clients: it has no majority of the cluster, or its disk does not answer.");
+                            + " is paused and serves no clients: it has no majority of the cluster, or its disk is not responding.");
             call.print(
                     "It resumes automatically. Start the other nodes, or repair the network. If they are permanently lost, use force_boot.");
             call.print("Its view of the cluster may be stale.\n");

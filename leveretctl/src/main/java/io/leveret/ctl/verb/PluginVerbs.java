@@ -134,8 +134,8 @@ final class PluginVerbs {
         if (!missing.isEmpty()) {
             throw CtlFailure.error(
                     CtlFailure.SOFTWARE,
-                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not have what this plugin adds. '"
-                            + call.program() + " list' shows what it has.");
+                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '" + call.program()
+                            + " list' shows what it has.");
         }
         unchanged(call);
     }

@@ -9,11 +9,13 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.Causes;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,7 +74,10 @@ final class ProcessVerbs {
         process.destroy();
         if (isAwaited && !Await.until(Await.seconds(call, AWAIT_SECONDS), () -> !process.isAlive())) {
             throw CtlFailure.error(
-                    CtlFailure.TIMED_OUT, "process " + process.pid() + " of node " + call.node() + " still runs");
+                    CtlFailure.TIMED_OUT,
+                    Causes.timedOut(
+                            "waiting for process " + process.pid() + " of node " + call.node() + " to exit",
+                            Duration.ofSeconds(Await.seconds(call, AWAIT_SECONDS))));
         }
     }
 
@@ -87,8 +92,8 @@ final class ProcessVerbs {
                 .filter(process -> isNode(process.pid()))
                 .orElseThrow(() -> CtlFailure.error(
                         CtlFailure.UNAVAILABLE,
-                        "node " + call.node() + " has the process id " + pid + ", and no process of this machine is a"
-                                + " node with that id. Run the command where the node runs."));
+                        "node " + call.node() + " has the process id " + pid
+                                + ", which is not a node on this machine. Run the command where the node runs."));
     }
 
     private static String toldPid(Call call) {

@@ -114,7 +114,8 @@ final class QueueVerbs {
                 .path("steps");
         if (steps.isEmpty()) {
             throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "No message came. Run this while a client publishes to the queue");
+                    CtlFailure.UNAVAILABLE,
+                    "Timed out waiting for a message. Run this while a client publishes to the queue");
         }
         if (call.isJson()) {
             call.print(steps);

@@ -107,7 +107,7 @@ final class SetAsideVerbs {
             if (!byId.containsKey(each)) {
                 throw CtlFailure.error(
                         CtlFailure.DATA,
-                        "Node " + call.node() + " has set nothing aside under the id '" + each
+                        "Node " + call.node() + " has no set-aside messages with the id '" + each
                                 + "'. See list_set_aside");
             }
         }

@@ -169,7 +169,7 @@ final class StandbyVerbs {
         if (vhosts.isEmpty()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,
-                    "no such virtual host is passive here. Run the switchover on the passive cluster");
+                    "no matching virtual host is passive in this cluster. Run the switchover on the passive cluster");
         }
         for (JsonNode each : vhosts) {
             String vhost = each.path("vhost").asString();
@@ -211,7 +211,8 @@ final class StandbyVerbs {
         List<JsonNode> former = formerLinks(call, vhosts);
         if (vhosts.isEmpty() && former.isEmpty()) {
             throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE, "this cluster replicates from no other one, so it is already active");
+                    CtlFailure.UNAVAILABLE,
+                    "this cluster does not replicate from another one, so it is already active");
         }
         for (JsonNode each : vhosts) {
             String vhost = each.path("vhost").asString();

@@ -14,8 +14,8 @@ final class UnsupportedVerbs {
     private static final String ERLANG = "Leveret runs on Java, not on Erlang";
     private static final String MEMBERS =
             "The cluster places the replicas of a queue itself. Set a policy with ha-mode, or use 'drain' or 'rebalance'";
-    private static final String SECRETS =
-            "Leveret does not read encrypted terms of Erlang. Put the secret into a file, and name that in a variable such as RABBITMQ_DEFAULT_PASS_FILE";
+    private static final String SECRETS = "Leveret does not read encrypted Erlang terms."
+            + " Put the secret into a file, and name that in a variable such as" + " RABBITMQ_DEFAULT_PASS_FILE";
 
     private UnsupportedVerbs() {}
 
@@ -35,7 +35,7 @@ final class UnsupportedVerbs {
                 verbs,
                 "Leveret keeps mirrored queues, and this would delete all their mirrors. Change each policy with 'set_policy'",
                 "remove_classic_queue_mirroring_from_policies");
-        add(verbs, "Leveret has no tables of Mnesia. 'export_definitions' shows what is declared", "schema_info");
+        add(verbs, "Leveret has no Mnesia tables. 'export_definitions' shows what is declared", "schema_info");
         verbs.add(noAlgorithms("list_ciphers", "ciphers"));
         verbs.add(noAlgorithms("list_hashes", "hash algorithms"));
         return List.copyOf(verbs);

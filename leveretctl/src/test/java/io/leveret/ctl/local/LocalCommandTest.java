@@ -39,8 +39,8 @@ class LocalCommandTest {
     void onlyARunningProcessCanBeEnded(String verb) throws IOException {
         new ClusterFolder(data).create(3);
 
-        assertThat(run(verb + " rabbit2@localhost")).startsWith("1 leveret: rabbit2 does not run");
-        assertThat(run(verb + " admin")).startsWith("1 leveret: admin does not run");
+        assertThat(run(verb + " rabbit2@localhost")).startsWith("1 leveret: rabbit2 is not running");
+        assertThat(run(verb + " admin")).startsWith("1 leveret: admin is not running");
         assertThat(run(verb + " rabbit7")).startsWith("1 leveret: the cluster has no rabbit7");
         assertThat(run(verb + " hare")).startsWith("1 leveret: there is no node 'hare'");
         assertThat(run(verb + " rabbit1 rabbit2")).startsWith("64 usage");

@@ -21,7 +21,8 @@ class DiagnosticVerbsTest extends CtlTest {
         answer("GET /node/log?from=7", "{'items':['a','b'],'missed':3,'next':12}");
         answer("GET /node/log?from=12", "{'next':12}");
         assertThat(run("log_tail_stream", "-d", "1", "-q"))
-                .isEqualTo(new Run(0, "(3 lines came too fast to be shown)\na\nb\n", ""));
+                .isEqualTo(
+                        new Run(0, "(3 lines skipped: the log is written faster than it can be streamed)\na\nb\n", ""));
     }
 
     @Test

@@ -141,14 +141,17 @@ class QueueVerbsTest extends CtlTest {
         assertThat(run("sync_queue", "m")).isEqualTo(new Run(0, "Synchronising queue 'm' in vhost '/' ...\n", ""));
         assertThat(run("sync_queue", "plain").err()).isEqualTo("Error:\nnot_mirrored\n");
         assertThat(run("sync_queue", "nosuch"))
-                .isEqualTo(new Run(69, "Synchronising queue 'nosuch' in vhost '/' ...\n", "Error:\nnot_found\n"));
+                .isEqualTo(new Run(
+                        69,
+                        "Synchronising queue 'nosuch' in vhost '/' ...\n",
+                        "Error:\nnot_found\nqueue 'nosuch' not found in vhost '/'\n"));
         assertThat(run("cancel_sync_queue", "m").out())
                 .isEqualTo("Stopping synchronising queue 'm' in vhost '/' ...\nnot_syncing\n");
         answers.put("GET /queues/%2F/m/trace", """
 200 {"steps":[{"micros":1500,"node":"a","what":"on disk"},{"node":"b","what":"on disk"}]}""");
         assertThat(run("trace_message", "m").out()).endsWith("    1.500 ms  a  on disk\n     not yet  b  on disk\n");
         answers.put("GET /queues/%2F/m/trace", "200 {\"steps\":[]}");
-        assertThat(run("trace_message", "m").err()).contains("No message came");
+        assertThat(run("trace_message", "m").err()).contains("Timed out waiting for a message");
         assertThat(run("purge_queue", "m").out()).isEqualTo("Purging queue 'm' in vhost '/' ...\n");
         assertThat(run("delete_queue", "m").out())
                 .isEqualTo(

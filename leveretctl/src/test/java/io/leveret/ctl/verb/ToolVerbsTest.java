@@ -176,7 +176,7 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run("wait", file.toString()).out()).contains("are running on node '" + NODE + "'");
         assertThat(run("wait").status()).isEqualTo(64);
         answers.put("GET /nodes/rabbit1%40localhost", "200 {\"os_pid\":\"" + Files.readString(file) + "\"}");
-        assertThat(run("shutdown").err()).contains("no process of this machine is a node with that id");
+        assertThat(run("shutdown").err()).contains("is not a node on this machine");
     }
 
     @Test

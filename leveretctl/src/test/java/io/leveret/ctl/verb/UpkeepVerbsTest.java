@@ -82,7 +82,7 @@ class UpkeepVerbsTest extends CtlTest {
     void noMessageIsRestoredTwice() throws IOException {
         String mark = backup();
         answers.put(WRITE, "200 {\"restored\":1,\"held\":1}");
-        assertThat(restore().err()).contains("it has messages already");
+        assertThat(restore().err()).contains("it already has messages");
         answers.put("GET " + mark, "200 {\"value\":{\"id\":7,\"queues\":0,\"complete\":false}}");
         assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
         assertThat(requests).anyMatch(each -> each.contains("\"restore\":7"));
@@ -90,7 +90,7 @@ class UpkeepVerbsTest extends CtlTest {
         answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":false}}");
         assertThat(restore().out()).contains("An earlier restore", "The restore is complete");
         answers.put("GET " + mark, "200 {\"value\":{\"queues\":1,\"complete\":true}}");
-        assertThat(restore().err()).contains("restored this backup already");
+        assertThat(restore().err()).contains("already restored this backup");
         assertThat(requests).noneMatch(each -> each.contains("\"key\""));
     }
 

@@ -127,7 +127,7 @@ final class Bridge implements BridgeRun.Owner {
             }
         }
         LOG.warn(
-                "{} has ended, but its queue '{}' is left at the other broker: delete it there ({})",
+                "{} has stopped, but could not delete its queue '{}' on the remote broker: delete it there ({})",
                 plan.shown(),
                 copy.queue(),
                 reason);
@@ -197,13 +197,15 @@ final class Bridge implements BridgeRun.Owner {
         progress.terminated(reason);
         int first = plan.reconnectSeconds();
         if (first == 0) {
-            LOG.warn("{} has ended, and is not to start again: {}", plan.shown(), reason);
+            LOG.warn(
+                    "{} has stopped, and will not reconnect because its reconnect delay is 0: {}",
+                    plan.shown(),
+                    reason);
             return;
         }
         long seconds = Math.max(first, Math.min(PAUSE_SECONDS_MAX, (long) first << Math.min(failures - 1, 6)));
         // A reason that lasts is logged once, because thousands of bridges may try again every minute.
-        LOG.atLevel(isKnown ? Level.DEBUG : Level.WARN)
-                .log("{} starts again in {} seconds: {}", plan.shown(), seconds, reason);
+        LOG.atLevel(isKnown ? Level.DEBUG : Level.WARN).log("{} reconnects in {} s: {}", plan.shown(), seconds, reason);
         retry = timers.schedule(() -> thread.execute(this::open), TimeUnit.SECONDS.toNanos(seconds));
     }
 }

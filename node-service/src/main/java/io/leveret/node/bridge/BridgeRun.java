@@ -132,7 +132,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         transfer =
                 new Transfer(plan().ackMode(), most == SourceSettings.QUEUE_LENGTH ? opened[0].messages() : most, this);
 
-        LOG.info("{} runs, from {} to {}", plan().shown(), from, to);
+        LOG.info("{} is running, from {} to {}", plan().shown(), from, to);
         notice = ignored(from, to);
         progress.running(from, to, fault == null ? notice : fault);
         if (isPaused) {
@@ -167,7 +167,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     private @Nullable String followDefinitions() {
         takenBeforeDefinitions = lag.taken();
         String fault = ends.followDefinitions(plan());
-        return fault == null ? null : "definitions do not follow: " + fault;
+        return fault == null ? null : "definition sync failed: " + fault;
     }
 
     @Override
@@ -203,7 +203,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
 
     /** Tries the addresses one after the other. @return the first that works */
     private BrokerAddress first(List<BrokerAddress> addresses, Attempt attempt) throws BridgeException {
-        BridgeException last = new BridgeException("there is no address");
+        BridgeException last = new BridgeException("no URI is configured");
         for (BrokerAddress each : ends.shuffled(addresses)) {
             try {
                 attempt.with(each);
@@ -293,7 +293,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     public void stuck(long tag, String reason) {
         here(it -> {
             if (!it.isStuck()) {
-                holdUp("a message stays at the source, with all after it: " + reason);
+                holdUp("a message cannot be transferred, and blocks those behind it: " + reason);
             }
             it.stuck(tag);
         });
@@ -352,7 +352,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             if (plan().to().queue() == null) {
                 progress.unroutable();
             } else {
-                owner.failed(this, "there is no queue '" + plan().to().queue() + "' any more");
+                owner.failed(this, "destination queue '" + plan().to().queue() + "' no longer exists");
             }
         });
     }

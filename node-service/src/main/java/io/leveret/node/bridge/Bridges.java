@@ -335,7 +335,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private void broken(String task, Throwable cause) {
         Bridge bridge = running.get(task);
         if (bridge == null) {
-            LOG.error("a bridge failed while it ended", cause);
+            LOG.error("unexpected error while stopping {}", task, cause);
         } else {
             bridge.threw(cause);
         }

@@ -68,14 +68,13 @@ public record BrokerAddress(
 
     private static String vhost(String path) throws InvalidAddressException {
         if (path.indexOf('/', 1) > 0) {
-            throw new InvalidAddressException(
-                    "has more than one part after the host; write %2f for a slash in a vhost");
+            throw new InvalidAddressException("has more than one path segment; write %2f for a slash in a vhost");
         }
         String vhost;
         try {
             vhost = HostUri.decoded(path.substring(1));
         } catch (IllegalArgumentException e) {
-            throw new InvalidAddressException("has a % without two hexadecimal digits; write %25 for the sign itself");
+            throw new InvalidAddressException("has invalid percent-encoding; write %25 for a literal %");
         }
         if (!ShortString.fits(vhost)) {
             throw new InvalidAddressException("has a vhost that is longer than " + ShortString.BYTES_MAX + " bytes");

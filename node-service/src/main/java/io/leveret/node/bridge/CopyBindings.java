@@ -45,7 +45,7 @@ final class CopyBindings {
      */
     void open() throws BridgeException {
         if (!topology.hasExchange(place.exchange())) {
-            throw new BridgeException("there is no exchange '" + place.exchange() + "'");
+            throw new BridgeException("exchange '" + place.exchange() + "' not found");
         }
         topology.declareIfMissing(new SourcePlace.Queue(place.queue(), true, false, place.queueArguments()));
         suffix = freeSuffix();

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.Values;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -28,7 +29,6 @@ public record HostUri(
         String rawPath,
         String rawQuery) {
     private static final Pattern HOST = Pattern.compile("[a-zA-Z]++://(?:[^/?#@]*+@)?+([^/?#:]*+)");
-    private static final int PORT_MAX = 65_535;
 
     /** @throws URISyntaxException when the text is no URI with a host; only its reason is free of the password */
     public static HostUri parse(String text) throws URISyntaxException {
@@ -41,9 +41,9 @@ public record HostUri(
                                 + text.substring(host.end(1))
                         : text);
         if (uri.getHost() == null || uri.getScheme() == null) {
-            throw new URISyntaxException(text, "no valid host name");
-        } else if (uri.getPort() == 0 || uri.getPort() > PORT_MAX) {
-            throw new URISyntaxException(text, "the port is not from 1 to " + PORT_MAX);
+            throw new URISyntaxException(text, "invalid host name");
+        } else if (uri.getPort() == 0 || uri.getPort() > Values.PORT_MAX) {
+            throw new URISyntaxException(text, "invalid port (expected 1 to " + Values.PORT_MAX + ")");
         }
         String[] login = uri.getRawUserInfo() == null
                 ? new String[0]

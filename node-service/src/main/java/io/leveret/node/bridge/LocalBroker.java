@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.Causes;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.Permissions;
@@ -8,6 +9,7 @@ import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.SerialExecutor;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -63,10 +65,10 @@ record LocalBroker(
         try {
             return stage.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | CompletionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new BridgeException(String.valueOf(cause.getMessage()));
+            throw new BridgeException(Causes.describe(e));
         } catch (TimeoutException e) {
-            throw new BridgeException("this cluster gave no answer within " + ANSWER_SECONDS_MAX + " seconds");
+            throw new BridgeException(
+                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(ANSWER_SECONDS_MAX)));
         } catch (InterruptedException e) {
             Interruption.keep();
             throw new BridgeException("this node is stopping");

@@ -230,7 +230,7 @@ final class LocalTarget implements Target, Publisher {
             String queue = publish.refusing.get(0).name().value();
             listener().refused(List.of(publish.tag), "queue '" + queue + "' is full, or has no leader", true);
         } else if (plan.to().queue() != null && attempt.queue().isDeleted()) {
-            listener().ended("there is no queue '" + plan.to().queue() + "' any more");
+            listener().ended("destination queue '" + plan.to().queue() + "' no longer exists");
         } else {
             listener().confirmed(List.of(publish.tag));
         }

@@ -129,7 +129,8 @@ public final class RemoteConnections {
             shared.connection.completeExceptionally(e);
         } finally {
             // After an error those that share it must not wait for ever.
-            shared.connection.completeExceptionally(new IllegalStateException("see the log of the node"));
+            shared.connection.completeExceptionally(
+                    new IllegalStateException("unexpected error while connecting: see the node's log"));
         }
         return shared;
     }
@@ -138,7 +139,7 @@ public final class RemoteConnections {
         try {
             return address.settings();
         } catch (BrokerAddress.InvalidAddressException e) {
-            throw new BridgeException("the address " + e.getMessage());
+            throw new BridgeException("the URI " + e.getMessage());
         }
     }
 

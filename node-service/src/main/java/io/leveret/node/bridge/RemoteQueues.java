@@ -41,7 +41,7 @@ public final class RemoteQueues implements AutoCloseable {
     /** Connects to the first address that answers. */
     public static RemoteQueues open(RemoteConnections connections, List<BrokerAddress> addresses, String name)
             throws BridgeException {
-        BridgeException last = new BridgeException("there is no address");
+        BridgeException last = new BridgeException("no URI is configured");
         for (BrokerAddress each : addresses) {
             try {
                 return new RemoteQueues(connections.open(each, name));

@@ -61,7 +61,7 @@ final class RemoteTarget implements Target {
             topology.declareIfMissing(
                     new SourcePlace.Queue(queue, true, false, plan.to().queueArguments()));
         } else if (exchange != null && !exchange.isEmpty() && !topology.hasExchange(exchange)) {
-            throw new BridgeException("there is no exchange '" + exchange + "'");
+            throw new BridgeException("exchange '" + exchange + "' not found");
         }
     }
 
@@ -87,7 +87,7 @@ final class RemoteTarget implements Target {
         void publish(long tag, Message message) {
             if (message.header().length > channel.propertyBytesMax()) {
                 // The other broker would close the connection, with all its channels.
-                hears.refused(List.of(tag), "the properties of a message exceed the other broker's frame_max", false);
+                hears.refused(List.of(tag), "the properties of a message exceed the remote broker's frame_max", false);
             } else if (!isConfirming || note(tag)) {
                 channel.publish(message);
             }
@@ -117,7 +117,7 @@ final class RemoteTarget implements Target {
             } else if (method instanceof BasicMethod.Nack nack) {
                 hears.refused(
                         answered(nack.deliveryTag(), nack.isMultiple()),
-                        "the other broker has refused a message: a queue is full, or has no leader",
+                        "the remote broker nacked a message: a queue is full, or has no leader",
                         plan.to().queue() != null);
             } else if (method instanceof BasicMethod.Return) {
                 hears.unroutable();

@@ -69,7 +69,7 @@ public final class Rounds {
     }
 
     private void broken(Throwable cause) {
-        LOG.error("definitions could not follow a migration", cause);
+        LOG.error("migration: definition sync failed unexpectedly", cause);
         faults = List.of(Containment.reason(cause));
         isBusy.set(false);
     }

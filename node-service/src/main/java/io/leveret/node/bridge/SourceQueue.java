@@ -24,7 +24,7 @@ record SourceQueue(String name, @Nullable CopyBindings copy) {
             return new SourceQueue(wanted.name(), null);
         } else if (place instanceof SourcePlace.Existing existing) {
             if (!topology.hasQueue(existing.name())) {
-                throw new BridgeException("there is no queue '" + existing.name() + "'", true);
+                throw new BridgeException("queue '" + existing.name() + "' not found", true);
             }
             return new SourceQueue(existing.name(), null);
         } else if (place instanceof SourcePlace.Exchange exchange) {

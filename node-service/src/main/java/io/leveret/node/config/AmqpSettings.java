@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.Values;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -29,12 +30,14 @@ public record AmqpSettings(
         Set<String> mechanisms = new TreeSet<>(settings.words(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
         for (String each : mechanisms) {
             if (!AmqpServerConfig.MECHANISMS.contains(each)) {
-                throw new ConfigException(MECHANISMS + ": '" + each + "' is not PLAIN, AMQPLAIN or EXTERNAL");
+                throw new ConfigException(
+                        MECHANISMS + ": " + Values.invalid("mechanism", each, "PLAIN, AMQPLAIN or EXTERNAL"));
             }
         }
         String locator = settings.text(LOCATOR, "client-local");
         if (!LOCATORS.contains(locator)) {
-            throw new ConfigException(LOCATOR + ": '" + locator + "' is not client-local, min-masters or random");
+            throw new ConfigException(
+                    LOCATOR + ": " + Values.invalid("locator", locator, "client-local, min-masters or random"));
         }
         return new AmqpSettings(
                 settings.listeners("LEVERET_AMQP_PORT", PORT),

@@ -21,15 +21,14 @@ public record DiscoverySettings(@Nullable String dnsName, int foundersMin, List<
         String dnsName = settings.given(DNS);
         String expected = settings.text(EXPECTED, dnsName == null ? "1" : "");
         if (!expected.matches("[1-9][0-9]?")) {
-            throw new ConfigException(EXPECTED + ": say how many nodes found the cluster, from 1 to 99. With " + DNS
-                    + " alone, nodes that do not see each other yet would found several");
+            throw new ConfigException(EXPECTED + ": set the number of nodes that form the cluster (1 to 99). With "
+                    + DNS + " alone, nodes that cannot see each other yet would form separate clusters");
         }
         List<String> contacts = settings.words(JOIN, "").stream()
                 .map(each -> each.matches(".*:[0-9]+") ? each : each + ":" + MemberAddress.CONTROL_PORT)
                 .toList();
         if (!contacts.isEmpty() && dnsName != null) {
-            throw new ConfigException(
-                    JOIN + ": a node that joins this one has no use for " + DNS + ". Set one of the two");
+            throw new ConfigException(JOIN + " and " + DNS + " are mutually exclusive. Set only one");
         }
         return new DiscoverySettings(dnsName, Integer.parseInt(expected), contacts);
     }

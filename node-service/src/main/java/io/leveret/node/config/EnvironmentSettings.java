@@ -1,5 +1,7 @@
 package io.leveret.node.config;
 
+import io.leveret.model.Causes;
+import io.leveret.model.Values;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.bridge.shovel.ShovelFile;
 import io.leveret.node.runtime.OwnAddresses;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * when the value is not of its type or range.
  */
 public record EnvironmentSettings(Map<String, String> environment) {
-    private static final int PORT_MAX = 65_535;
+
     private static final int SECONDS_MAX = 3_600;
     private static final int SECRET_LENGTH_MIN = 16;
 
@@ -99,7 +102,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
     boolean flag(String name) {
         String value = text(name, "false");
         if (!value.equals("true") && !value.equals("false")) {
-            throw new ConfigException(name + ": '" + value + "' is neither true nor false");
+            throw new ConfigException(name + ": " + Values.invalid("value", value, "true or false"));
         }
         return value.equals("true");
     }
@@ -109,12 +112,8 @@ public record EnvironmentSettings(Map<String, String> environment) {
     }
 
     Duration seconds(String name, int fallback, int least, int most) {
-        String value = given(name);
-        int seconds = value == null ? fallback : number(name, value);
-        if (seconds < least || seconds > most) {
-            throw new ConfigException(name + ": " + seconds + " is not within " + least + " to " + most + " seconds");
-        }
-        return Duration.ofSeconds(seconds);
+        String text = text(name, String.valueOf(fallback));
+        return Duration.ofSeconds(parsed(name, () -> Values.number("number of seconds", text, least, most)));
     }
 
     String secret() {
@@ -131,7 +130,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         try {
             return Files.readString(Path.of(file)).strip();
         } catch (IOException e) {
-            throw new ConfigException("LEVERET_SECRET_FILE: " + file + " cannot be read");
+            throw new ConfigException("LEVERET_SECRET_FILE: " + Causes.cannotRead(file, e));
         }
     }
 
@@ -149,18 +148,14 @@ public record EnvironmentSettings(Map<String, String> environment) {
 
     /** @param where names the setting in the exception */
     static int port(String where, String text) {
-        int port = number(where, text);
-        if (port < 1 || port > PORT_MAX) {
-            throw new ConfigException(where + ": " + port + " is not a port (1 to " + PORT_MAX + ")");
-        }
-        return port;
+        return parsed(where, () -> Values.port(text));
     }
 
-    private static int number(String where, String text) {
+    private static int parsed(String where, IntSupplier parser) {
         try {
-            return Integer.parseInt(text.strip());
-        } catch (NumberFormatException e) {
-            throw new ConfigException(where + ": '" + text + "' is not a number");
+            return parser.getAsInt();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(where + ": " + e.getMessage());
         }
     }
 }

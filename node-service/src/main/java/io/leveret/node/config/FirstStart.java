@@ -1,6 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.UserName;
+import io.leveret.model.Values;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.UserDefinition;
@@ -70,7 +71,7 @@ public record FirstStart(
     private static NewVhosts newVhosts(EnvironmentSettings settings) {
         String type = settings.text(QUEUE_TYPE, "classic");
         if (!type.equals("classic") && !type.equals("quorum")) {
-            throw new ConfigException(QUEUE_TYPE + ": '" + type + "' is neither classic nor quorum");
+            throw new ConfigException(QUEUE_TYPE + ": " + Values.invalid("queue type", type, "classic or quorum"));
         }
         try {
             return new NewVhosts(

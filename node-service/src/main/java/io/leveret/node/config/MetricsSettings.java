@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.Values;
 import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
@@ -36,7 +37,7 @@ public final class MetricsSettings {
     private static MetricsEndpoint endpoint(EnvironmentSettings settings, int port, @Nullable TlsFiles tls) {
         String path = settings.text(PATH, "/metrics");
         if (!path.matches("/[\\w./~-]*")) {
-            throw new ConfigException(PATH + ": '" + path + "' is not a path such as /metrics");
+            throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /metrics"));
         }
         String address = settings.ownAddress("LEVERET_METRICS_BIND", settings.text("LEVERET_BIND", "0.0.0.0"));
         return new MetricsEndpoint(

@@ -3,6 +3,7 @@ package io.leveret.node.config;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
+import io.leveret.model.Values;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.runtime.ShownSettings;
@@ -122,7 +123,7 @@ public record NodeConfig(
     private static NodeRole role(EnvironmentSettings settings) {
         String role = settings.text("LEVERET_ROLE", "broker");
         if (!role.equals("broker") && !role.equals("witness")) {
-            throw new ConfigException("LEVERET_ROLE: '" + role + "' is neither broker nor witness");
+            throw new ConfigException("LEVERET_ROLE: " + Values.invalid("role", role, "broker or witness"));
         }
         if (role.equals("witness") && settings.flag("LEVERET_STANDBY")) {
             throw new ConfigException("LEVERET_STANDBY: a witness has no queues that a standby could take over");
@@ -138,7 +139,8 @@ public record NodeConfig(
             return null;
         }
         if (!isAlone) {
-            throw new ConfigException("LEVERET_STANDBY: a node of a cluster has no standby; its queues are mirrored");
+            throw new ConfigException(
+                    "LEVERET_STANDBY: only a single node can have a standby. In a cluster, mirror the queues instead");
         }
         return new StandbySettings(lease, margin, self.control());
     }
@@ -149,7 +151,7 @@ public record NodeConfig(
         String address = isAlone ? settings.firstOwnAddress(name, "127.0.0.1") : settings.ownAddress(name, "127.0.0.1");
         if (address.equals("0.0.0.0") || address.equals("0:0:0:0:0:0:0:0")) {
             throw new ConfigException("LEVERET_CLUSTER_INTERFACE: " + address
-                    + " is every address of this machine; give the one that only the nodes and the admin reach");
+                    + " is a wildcard address; set a private address that only the nodes and the admin can reach");
         }
         return address;
     }
@@ -186,7 +188,7 @@ public record NodeConfig(
             }
         }
         if (!names.contains(self)) {
-            throw new ConfigException("LEVERET_INITIAL_MEMBERS does not name this node, " + self);
+            throw new ConfigException("LEVERET_INITIAL_MEMBERS does not include this node, " + self);
         }
         return members;
     }

@@ -1,6 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.ByteSize;
+import io.leveret.model.Values;
 import io.leveret.node.amqp.server.ConsumerLimits;
 import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.runtime.EventLoops;
@@ -81,7 +82,7 @@ public record NodeLimits(
         }
         OptionalLong number = ByteSize.parseVariable(value);
         if (number.isEmpty() || number.getAsLong() < least || number.getAsLong() > most) {
-            throw new ConfigException(name + ": '" + value + "' is not a number within " + least + " to " + most);
+            throw new ConfigException(name + ": " + Values.invalid("number", value, least + " to " + most));
         }
         return number.getAsLong();
     }
@@ -109,8 +110,8 @@ public record NodeLimits(
         } else if (ByteSize.parseVariable(text).isPresent()) {
             return ByteSize.parseVariable(text).getAsLong();
         }
-        throw new ConfigException(
-                name + ": '" + text + "' is neither an amount, as 2GB, nor a part of the memory, as 0.4");
+        throw new ConfigException(name + ": "
+                + Values.invalid("limit", text, "a size such as 2GB, or a fraction of the memory such as 0.4"));
     }
 
     private static double part(String text) {

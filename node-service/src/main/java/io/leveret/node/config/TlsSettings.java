@@ -1,6 +1,7 @@
 package io.leveret.node.config;
 
 import io.leveret.model.MemberAddress;
+import io.leveret.model.Values;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.node.amqp.server.TlsConfig.ClientCertificates;
 import io.leveret.node.amqp.server.TlsConfig.LoginFrom;
@@ -62,15 +63,15 @@ public record TlsSettings(
         }
         Path key = path(settings, KEY);
         if (certificate != null && (key == null || keyStore != null)) {
-            throw new ConfigException(CERTIFICATE + " goes with " + KEY + ", and excludes " + KEYSTORE);
+            throw new ConfigException(CERTIFICATE + " requires " + KEY + ", and cannot be combined with " + KEYSTORE);
         }
         if (keyStore != null && key != null) {
-            throw new ConfigException(KEYSTORE + " excludes " + KEY);
+            throw new ConfigException(KEYSTORE + " and " + KEY + " are mutually exclusive");
         }
         Path authorities = path(settings, CA);
         boolean isVerified = settings.flag(VERIFY);
         if ((isVerified || settings.flag(CLUSTER)) != (authorities != null)) {
-            throw new ConfigException(CA + " goes together with " + VERIFY + "=true or " + CLUSTER + "=true");
+            throw new ConfigException(CA + " must be set if, and only if, " + VERIFY + "=true or " + CLUSTER + "=true");
         }
         if (settings.flag(NEED) && !isVerified) {
             throw new ConfigException(NEED + "=true has no effect without " + VERIFY + "=true");
@@ -114,7 +115,8 @@ public record TlsSettings(
         return TlsProtocols.VERSIONS.stream()
                 .filter(word::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(() -> new ConfigException(name + ": '" + word + "' is neither TLSv1.3 nor TLSv1.2"));
+                .orElseThrow(() ->
+                        new ConfigException(name + ": " + Values.invalid("TLS version", word, "TLSv1.3 or TLSv1.2")));
     }
 
     private static LoginFrom loginFrom(String word) {
@@ -123,7 +125,8 @@ public record TlsSettings(
                 return each;
             }
         }
-        throw new ConfigException(LOGIN_FROM + ": '" + word + "' is neither distinguished_name nor common_name");
+        throw new ConfigException(
+                LOGIN_FROM + ": " + Values.invalid("value", word, "distinguished_name or common_name"));
     }
 
     private static @Nullable Path path(EnvironmentSettings settings, String name) {

@@ -124,7 +124,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
         Set<NodeName> suspendedNow = board.with(AlarmBoard.SUSPENDED);
         if (!suspendedNow.equals(suspended)) {
             suspended = suspendedNow;
-            LOG.warn("nodes that are suspended because their disk hangs: {}", suspendedNow);
+            LOG.warn("nodes suspended because their disk is not responding: {}", suspendedNow);
             suspensionListeners.forEach(Runnable::run);
         }
     }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 public final class Evictions implements MetadataListener {
     private static final String GIVEN_UP =
-            "the cluster had no contact with this node, and deleted the exclusive queues of its connections";
+            "the cluster lost contact with this node, and deleted the exclusive queues of its connections";
 
     private final ConnectionRegistry connections;
     private final MetadataStore store;

@@ -19,7 +19,7 @@ final class DamagedFiles {
     /** Renames a file that the journal has released, so that no later start reads it. */
     static void keep(FileStorage storage, LogFile file) throws IOException {
         file.renameTo(PREFIX + file.name());
-        LOG.warn("{} is no longer needed, and is kept because a part of it is unreadable", file.name());
+        LOG.warn("keeping the corrupt journal file {} for inspection; the node no longer needs it", file.name());
         List<String> kept =
                 storage.list().stream().filter(each -> each.startsWith(PREFIX)).toList();
         for (String oldest : kept.subList(0, Math.max(0, kept.size() - KEPT_MAX))) {

@@ -254,7 +254,7 @@ final class DiskStorage implements FileStorage {
                 try {
                     closing.close();
                 } catch (IOException e) {
-                    LOG.warn("cannot close {}", name, e);
+                    LOG.warn("cannot close journal file {}", name, e);
                 }
             }
         }

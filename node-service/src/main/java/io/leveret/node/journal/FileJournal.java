@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.model.Causes;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
@@ -196,7 +197,7 @@ public final class FileJournal implements Journal {
                 return 0;
             }
         } catch (IOException e) {
-            return retryOrFail("writing the log", e);
+            return retryOrFail("writing the write-ahead log", e);
         } catch (FsyncFailedException e) {
             return fail(e.getMessage(), e);
         }
@@ -235,7 +236,10 @@ public final class FileJournal implements Journal {
             return fail(what + " failed", e);
         }
         if (!isDiskFull) {
-            LOG.error("{}: {}; no record of this group was confirmed, trying again", what, e.getMessage());
+            LOG.error(
+                    "disk full while {}: {}. The pending writes are not confirmed, and will be retried. Free disk space",
+                    what,
+                    Causes.describe(e));
         }
         isDiskFull = true;
         isCongested.set(true);
@@ -269,10 +273,13 @@ public final class FileJournal implements Journal {
             return fail(e.getMessage(), e);
         } catch (IOException e) {
             if (!DiskFull.is(e)) {
-                return fail("the background failed", e);
+                return fail("compaction failed", e);
             }
             if (!isBackgroundShort) {
-                LOG.error("cannot release a log file: {}; trying again while the log grows", e.getMessage());
+                LOG.error(
+                        "disk full while compacting the journal: {}."
+                                + " The write-ahead log grows until a retry succeeds. Free disk space",
+                        Causes.describe(e));
             }
             isBackgroundShort = true;
             return RETRY_NANOS;
@@ -446,7 +453,7 @@ public final class FileJournal implements Journal {
             buffer.mark();
             log.writeGroup();
         } catch (IOException e) {
-            LOG.error("cannot write the rest of the log; no record of it was confirmed", e);
+            LOG.error("cannot flush the write-ahead log at shutdown; the unwritten records were not confirmed", e);
         } catch (FsyncFailedException e) {
             fail(e.getMessage(), e);
         }

@@ -233,7 +233,7 @@ final class JournalCompaction implements ReleaseJob.Context {
         long waited = clock.nanoTime() - jobSince;
         if (waited > 2 * LOOK_AGAIN_NANOS) {
             LOG.warn(
-                    "an old log file cannot be released yet: waiting for queues since {} s, phase {}",
+                    "journal compaction has waited {} s for queues to release an old log file (phase {})",
                     waited / 1_000_000_000,
                     running.phase());
         }

@@ -90,14 +90,14 @@ final class JournalReader {
         try {
             ByteBuffer payload = window.record(file, position, ahead(job.positions, index));
             if (payload == null) {
-                callback.damaged(index, "the record at position " + position + " is damaged");
+                callback.damaged(index, "the record at position " + position + " is corrupt");
             } else if (window.stream() != job.stream || window.type() > Journal.TYPE_MAX) {
                 callback.damaged(index, "position " + position + " belongs to another stream");
             } else {
                 callback.record(index, window.type(), payload);
             }
         } catch (IOException e) {
-            LOG.warn("cannot read position {}", position, e);
+            LOG.warn("cannot read journal position {}", position, e);
             callback.damaged(index, "cannot read position " + position + ": " + e.getMessage());
         }
     }

@@ -35,7 +35,7 @@ final class LeasedStorage implements FileStorage {
         try {
             lease.checkDurable();
         } catch (IOException e) {
-            throw new FsyncFailedException("the journal's folder", e);
+            throw new FsyncFailedException("the journal directory", e);
         }
     }
 

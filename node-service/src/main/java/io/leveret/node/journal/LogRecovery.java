@@ -129,7 +129,7 @@ final class LogRecovery {
                 continue;
             }
             if (part.sequence < expected) {
-                streams.damageAll("a file of the log is missing before number " + (expected + 1));
+                streams.damageAll("a write-ahead log file before number " + (expected + 1) + " is missing");
                 damagedThrough = Math.max(damagedThrough, files.get(files.size() - 1).sequence);
             }
             if (part.sequence == Positions.file(bound)) {
@@ -140,7 +140,7 @@ final class LogRecovery {
                 bound = header.previousEnd();
                 expected = Positions.file(bound);
             } else {
-                streams.damageAll("the header of " + part.file.name() + " is damaged");
+                streams.damageAll("the header of " + part.file.name() + " is corrupt");
                 damagedThrough = Math.max(damagedThrough, part.sequence);
                 bound = Positions.inLog(part.sequence - 1, Positions.OFFSET_MAX);
                 expected = 0;
@@ -148,7 +148,7 @@ final class LogRecovery {
             files.add(part);
         }
         if (files.isEmpty() && released > 0) {
-            streams.damageAll("the log is missing");
+            streams.damageAll("the write-ahead log is missing");
         } else if (expected > released) {
             isBeginningMissing = true;
             damagedThrough = Math.max(damagedThrough, files.get(files.size() - 1).sequence);
@@ -256,7 +256,8 @@ final class LogRecovery {
         part.isDamaged = true;
         damagedThrough = Math.max(damagedThrough, part.sequence);
         if (end > from || !isKnown) {
-            LOG.error("{} is unreadable from {} to {}", part.file.name(), isKnown ? from : offset, end);
+            LOG.error(
+                    "journal file {} is corrupt from offset {} to {}", part.file.name(), isKnown ? from : offset, end);
             part.unknownBelow = end;
         }
         return end;
@@ -270,9 +271,12 @@ final class LogRecovery {
             streams.drop(stream, position);
         } else if (window.type() <= Journal.TYPE_MAX) {
             LOG.error(
-                    "{} at {}: a record of stream {} is damaged", part.file.name(), Positions.offset(position), stream);
+                    "journal file {} at offset {}: a record of stream {} is corrupt",
+                    part.file.name(),
+                    Positions.offset(position),
+                    stream);
             table.add(stream, position);
-            streams.damage(stream, position + 1, "a record in " + part.file.name() + " is damaged");
+            streams.damage(stream, position + 1, "a record in " + part.file.name() + " is corrupt");
         }
     }
 
@@ -282,7 +286,7 @@ final class LogRecovery {
         Map<Long, Integer> expected =
                 part.isEndKnown ? LogFooter.read(window, part.file, Positions.inLog(part.sequence, part.end)) : null;
         if (expected == null) {
-            streams.damageAll(why + ", and nothing tells whose they were");
+            streams.damageAll(why + ", and the affected queues are unknown");
             return;
         }
         expected.forEach((stream, count) -> {

@@ -240,7 +240,10 @@ final class Manifest {
             if (state.isIntact()) {
                 placed.put(stream, copy(target, stream, each.getValue(), state));
             } else {
-                LOG.error("the checkpoint of stream {} in {} is damaged; asking for a new one", stream, old.name());
+                LOG.error(
+                        "the checkpoint of stream {} in journal file {} is corrupt; requesting a new one",
+                        stream,
+                        old.name());
                 Checkpoint lost = each.getValue().withoutState(target.end());
                 lost.write(target, stream);
                 placed.put(stream, lost);
@@ -320,7 +323,7 @@ final class Manifest {
         LogFile file = storage.open(newest);
         number = Long.parseLong(newest.substring(PREFIX.length()), 16);
         if (LogFileHeader.read(file, LogFileHeader.MANIFEST) == null) {
-            LOG.error("the header of {} is damaged; nothing in it is needed", newest);
+            LOG.error("the header of journal file {} is corrupt; nothing in it is needed", newest);
         }
         long end = scan(file);
         file.truncate(end);
@@ -336,7 +339,7 @@ final class Manifest {
     /** Passes the checkpoints on. */
     void show(RecoveryStreams streams) throws IOException {
         if (isDamaged) {
-            streams.manifestDamaged("the manifest of the journal is damaged or missing");
+            streams.manifestDamaged("the manifest of the journal is corrupt or missing");
         }
         drops.forEach(streams::droppedBefore);
         FileAppender from = appender;
@@ -392,7 +395,7 @@ final class Manifest {
                     break;
                 }
                 long next = window.next(file, base, behind, size);
-                LOG.error("{} is unreadable from {} to {}", file.name(), offset, next);
+                LOG.error("journal file {} is corrupt from offset {} to {}", file.name(), offset, next);
                 unreadable = unreadable == 0 ? offset : unreadable;
                 offset = next;
                 continue;

@@ -147,7 +147,7 @@ final class RecoveryStreams {
 
     /** Reports damage that may affect any stream, also one without records here. */
     void damageAll(String why) {
-        LOG.error("{}; any replica of this node may lack records", why);
+        LOG.error("journal corruption: {}; any replica on this node may lack records", why);
         isWholeDamaged = true;
     }
 

@@ -30,7 +30,7 @@ final class SegmentRecovery {
         while (offset < extent.indexEnd()) {
             ByteBuffer payload = window.record(index, Positions.inSegment(segment.number, offset));
             if (payload == null || window.type() != RecordFraming.INDEX) {
-                LOG.warn("{} is damaged; reading the segment instead", index.name());
+                LOG.warn("journal index {} is corrupt; reading its segment instead", index.name());
                 scan(dataOffset, extent.dataEnd());
                 break;
             }
@@ -85,7 +85,8 @@ final class SegmentRecovery {
             if (payload == null) {
                 // The owners notice which of their messages are in no record.
                 int next = (int) window.next(data, base, offset + Long.BYTES, end);
-                LOG.error("{} is unreadable from {} to {}", data.name(), offset, next < 0 ? end : next);
+                LOG.error(
+                        "journal file {} is corrupt from offset {} to {}", data.name(), offset, next < 0 ? end : next);
                 if (next < 0) {
                     return;
                 }

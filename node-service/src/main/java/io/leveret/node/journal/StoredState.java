@@ -64,7 +64,8 @@ final class StoredState implements CheckpointReader {
         try {
             ByteBuffer piece = read();
             if (piece == null) {
-                throw new IOException(file.name() + " at " + offset + " was readable, and is not any more");
+                throw new IOException("journal file " + file.name() + " became unreadable at offset " + offset
+                        + " during recovery. Check the disk");
             }
             return piece;
         } catch (IOException e) {

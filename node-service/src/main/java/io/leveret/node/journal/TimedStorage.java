@@ -36,17 +36,17 @@ final class TimedStorage implements FileStorage {
 
     @Override
     public LogFile open(String name) throws IOException {
-        return timed("opening", name, () -> new TimedFile(storage.open(name)));
+        return timed("open", name, () -> new TimedFile(storage.open(name)));
     }
 
     @Override
     public List<String> list() throws IOException {
-        return timed("a listing", "the journal", storage::list);
+        return timed("listing", "the journal", storage::list);
     }
 
     @Override
     public void syncFolder() throws FsyncFailedException {
-        DiskDeadline.Operation operation = deadline.begin("an fsync", "the journal's folder");
+        DiskDeadline.Operation operation = deadline.begin("fsync", "the journal directory");
         try {
             storage.syncFolder();
         } finally {
@@ -82,37 +82,37 @@ final class TimedStorage implements FileStorage {
 
         @Override
         public int read(ByteBuffer target, long offset) throws IOException {
-            return timed("a read", file.name(), () -> file.read(target, offset));
+            return timed("read", file.name(), () -> file.read(target, offset));
         }
 
         @Override
         public void write(ByteBuffer source, long offset) throws IOException {
-            act("a write", () -> file.write(source, offset));
+            act("write", () -> file.write(source, offset));
         }
 
         @Override
         public void force() throws IOException {
-            act("an fsync", file::force);
+            act("fsync", file::force);
         }
 
         @Override
         public long size() throws IOException {
-            return timed("a look at the size", file.name(), file::size);
+            return timed("stat", file.name(), file::size);
         }
 
         @Override
         public void truncate(long size) throws IOException {
-            act("a truncation", () -> file.truncate(size));
+            act("truncation", () -> file.truncate(size));
         }
 
         @Override
         public void renameTo(String name) throws IOException {
-            act("a renaming", () -> file.renameTo(name));
+            act("rename", () -> file.renameTo(name));
         }
 
         @Override
         public void delete() throws IOException {
-            act("a deletion", file::delete);
+            act("deletion", file::delete);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.lifecycle;
 
+import io.leveret.model.Values;
 import io.leveret.node.runtime.Pause;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,12 +14,12 @@ public final class AdminPort {
 
     private final InetSocketAddress address;
 
-    /** @throws IllegalArgumentException if the port is none */
+    /** @throws IllegalArgumentException if the port is invalid */
     public AdminPort(Map<String, String> settings) {
         String host = settings.getOrDefault("LEVERET_ADMIN_BIND", "");
         String port = settings.getOrDefault("LEVERET_ADMIN_PORT", "");
-        address = new InetSocketAddress(
-                host.isEmpty() ? "127.0.0.1" : host, port.isEmpty() ? 15672 : Integer.parseInt(port));
+        address =
+                new InetSocketAddress(host.isEmpty() ? "127.0.0.1" : host, port.isEmpty() ? 15672 : Values.port(port));
     }
 
     /** @return whether the port has opened in about this time */

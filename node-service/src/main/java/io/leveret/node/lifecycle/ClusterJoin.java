@@ -98,10 +98,10 @@ public final class ClusterJoin {
      */
     public boolean hasData() throws IOException {
         if (MetadataFolder.awaitsLog(MetadataFolder.in(config.data()))) {
-            throw new IOException(
-                    "node " + config.nodeName() + " keeps its data: it has messages, and still waits for the"
-                            + " metadata of its cluster. Start it while the other nodes run, and try again. 'force_reset'"
-                            + " deletes the data, whatever is lost by that");
+            throw new IOException("node " + config.nodeName()
+                    + " keeps its data: it has messages, and still waits for the metadata of its"
+                    + " cluster. Start it while the other nodes run, and try again."
+                    + " 'force_reset' deletes the data, even if messages are lost");
         }
         return hasLog();
     }
@@ -199,9 +199,9 @@ public final class ClusterJoin {
     /** @throws IOException when another process runs under this node's name */
     void refuseTwin(Roster roster) throws IOException {
         if (hasTwin(roster)) {
-            throw new IOException(
-                    "the data in " + config.data() + " is a copy: " + config.nodeName()
-                            + " runs already. Give this node another name and an empty data directory, or stop the other one for good");
+            throw new IOException("the data in " + config.data() + " is a copy: " + config.nodeName()
+                    + " is already running. Give this node another name and an empty data"
+                    + " directory, or stop the other one permanently");
         }
     }
 
@@ -216,7 +216,7 @@ public final class ClusterJoin {
         boolean isBegun =
                 owners.read().filter(last -> last.node().equals(order.to())).isPresent();
         if (!isBegun && self.node().equals(order.from())) {
-            LOG.warn("this node starts as {}, so it is not renamed to {}", order.from(), order.to());
+            LOG.warn("the rename to {} is cancelled, because this node was started as {}", order.to(), order.from());
             Renaming.delete(folder);
         }
         if (!self.node().equals(order.to())) {
@@ -251,7 +251,7 @@ public final class ClusterJoin {
                     .filter(other -> other.clusterId().equals(roster.clusterId()))
                     .orElse(roster);
             if (theirs.has(order.to()) || !theirs.has(order.from())) {
-                throw new IOException("since rename_cluster_node, the cluster has got another " + order.to()
+                throw new IOException("since rename_cluster_node, the cluster has gained another " + order.to()
                         + " or has forgotten " + order.from() + ". Start this node under its former name");
             }
         }
@@ -298,7 +298,7 @@ public final class ClusterJoin {
         file.write(cluster.with(config.self()));
         claims.noteLeft(cluster.clusterId(), false);
         LOG.info(
-                "{} enters the cluster of {}",
+                "{} joins the cluster of {}",
                 config.nodeName(),
                 cluster.members().stream().map(MemberAddress::name).toList());
     }
@@ -367,8 +367,8 @@ public final class ClusterJoin {
             }
             if (clock.nanoTime() - start >= within.toNanos()) {
                 throw new IllegalStateException(
-                        problems.get(0) + ". That node must run, and listen on an address that this"
-                                + " one reaches: see docs/operating/clustering.md");
+                        problems.get(0) + ". Check that the node is running, and listens on an address that this"
+                                + " node can reach: see docs/operating/clustering.md");
             }
             pause(problems);
         }
@@ -408,7 +408,7 @@ public final class ClusterJoin {
                             + config.self().controlPort())
                     .toList();
         } catch (UnknownHostException e) {
-            problems.add("the name " + name + " has no address");
+            problems.add("cannot resolve host " + name);
             return List.of();
         }
     }
@@ -443,13 +443,13 @@ public final class ClusterJoin {
             LOG.info("waiting for other nodes: {}", line);
         }
         if (isStopAsked.getAsBoolean()) {
-            throw new IllegalStateException("the broker was stopped while it looked for its cluster");
+            throw new IllegalStateException("the broker was stopped during peer discovery");
         }
         try {
             Pause.millis(ROUND_MILLIS);
         } catch (InterruptedException e) {
             Interruption.keep();
-            throw new IllegalStateException("interrupted while the node looked for its cluster", e);
+            throw new IllegalStateException("interrupted during peer discovery", e);
         }
     }
 }

@@ -88,7 +88,7 @@ public final class ClusterLeave {
             if (why != null) {
                 throw new IllegalStateException(
                         "node " + self + " cannot leave its cluster, and keeps its data: " + why
-                                + ", and try again. 'force_reset' deletes the data, whatever is lost by that",
+                                + ", and try again. 'force_reset' deletes the data, even if messages are lost",
                         e);
             }
         }
@@ -100,7 +100,9 @@ public final class ClusterLeave {
         while (!isLast() && !(areQueuesSafe() && doesMajorityRemain())) {
             pause();
         }
-        LOG.info("other nodes have all mirrored queues of {}, so it hands its leaders over and leaves", self);
+        LOG.info(
+                "all mirrored queues of {} are in sync on other nodes, so it" + " hands its leaders over and leaves",
+                self);
         await(replicas.stop(MOVE_WITHIN.toNanos()));
         while (!isLast() && store.cluster().node(self) != null) {
             if (areQueuesSafe()) {
@@ -110,7 +112,7 @@ public final class ClusterLeave {
             }
             pause();
         }
-        obstacle = "the nodes that remain have not agreed yet. See that they run";
+        obstacle = "the remaining nodes have not agreed yet. Check that they are running";
         if (store.cluster().node(self) == null) {
             store.removal().resign();
         }
@@ -182,7 +184,7 @@ public final class ClusterLeave {
                 others.stream().filter(each -> !store.cluster().isLive(each)).toList();
         boolean isEnough = 2 * down.size() < others.size();
         obstacle = isEnough
-                ? "the other nodes have not agreed yet. See that they run"
+                ? "the other nodes have not agreed yet. Check that they are running"
                 : "the other nodes would have no majority. Start or forget " + down;
         return isEnough;
     }

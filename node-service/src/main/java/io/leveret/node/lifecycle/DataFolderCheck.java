@@ -97,17 +97,14 @@ public final class DataFolderCheck {
                     .filter(each -> each.state() == PeerOpinion.State.SERVING)
                     .findAny();
             if (serving.isEmpty()) {
-                entry.pause(
-                        List.of(
-                                "a majority of " + names(other) + ", which count this node as a member. If that"
-                                        + " cluster is gone for good, stop_app, force_boot and start_app let this node go on with its own"));
+                entry.pause(List.of("a majority of " + names(other)
+                        + ", which count this node as a member. If that cluster is permanently lost, stop_app,"
+                        + " force_boot and start_app let this node continue with its own data"));
                 continue;
             }
             if (serving.get().isMember()) {
                 folder.replace(
-                        other,
-                        StoredMetadata.NONE,
-                        "it had founded a cluster of its own beside that of " + names(other));
+                        other, StoredMetadata.NONE, "it had formed a separate cluster beside that of " + names(other));
             }
             entry.claims().remove(own);
         }

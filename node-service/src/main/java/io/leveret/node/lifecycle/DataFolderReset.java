@@ -1,5 +1,6 @@
 package io.leveret.node.lifecycle;
 
+import io.leveret.model.Causes;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.NodeIdentity;
@@ -71,7 +72,7 @@ public final class DataFolderReset {
      */
     public List<SetAsideQueue> reset(MemberControl.Reset how, StoredMetadata before) throws IOException {
         List<SetAsideQueue> saved = how == MemberControl.Reset.SAVING
-                ? save(stored().plus(before), true, "this node was reset, and they may exist nowhere else")
+                ? save(stored().plus(before), true, "this node was reset, and may have had the only copy")
                 : List.of();
         entry.leave();
         data.reset(new SecureRandomness(), clock);
@@ -114,7 +115,7 @@ public final class DataFolderReset {
                 }
             }
         } catch (UncheckedIOException e) {
-            throw new IOException("the journal cannot be read, so this node keeps its data: " + e.getCause(), e);
+            throw new IOException("cannot read the journal, so this node keeps its data: " + Causes.describe(e), e);
         }
         return saved;
     }
@@ -139,7 +140,7 @@ public final class DataFolderReset {
             replace(
                     entry.stored().orElseThrow(),
                     known,
-                    "it and " + survivor.node() + " have served after different forced starts");
+                    "it and " + survivor.node() + " were force-booted separately, and have diverged");
         } else {
             comeback.prepare(survivor, held);
         }

@@ -118,7 +118,8 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
     public void bringUp(ClusterLeave.Start sortOut, ClusterLeave.Start nodeUp, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
         if (!settle()) {
-            throw new ExecutionException("another node went on without it after a force_boot. Start it first", null);
+            throw new ExecutionException(
+                    "another node went on without this one after force_boot. Start that node first", null);
         }
         refuseSplit();
         sortOut.run();
@@ -193,7 +194,7 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
                             .thenComparingInt(each -> each.formerCopies().size()))
                     // A node that was up learns it again at its next start, when it has counted its messages anew.
                     .ifPresent(survivor -> leftBehind.complete(new RestartReason(
-                            survivor.node() + " went on without this node after a force_boot",
+                            survivor.node() + " went on without this node after force_boot",
                             report == null ? survivor : null,
                             false)));
         }

@@ -41,8 +41,8 @@ public final class HangingDisk implements DiskDeadline.Listener {
         alarms.nodeIsSuspended(isSuspendedNow);
         LOG.warn(
                 isSuspendedNow
-                        ? "this node is suspended until its disk answers; its queues move to other nodes"
-                        : "this node returns to the cluster");
+                        ? "this node is suspended until its disk responds; its queues fail over to other nodes"
+                        : "the disk responds again, so this node returns to the cluster");
     }
 
     /** Whether this node serves no clients because of its disk. */

@@ -110,13 +110,15 @@ public final class MemberCommands implements MemberControl {
     }
 
     private void force(Set<NodeName> forgotten) throws IOException {
-        Roster roster = entry.stored().orElseThrow(() -> new IOException("this node has no metadata to continue with"));
+        Roster roster = entry.stored()
+                .orElseThrow(() -> new IOException(
+                        "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data"));
         List<MajorityReport> serving = new MajorityFinder(config, clock, randomness)
                 .ask(roster, Set.of(), any -> true)
                 .join();
         if (!serving.isEmpty()) {
-            throw new IOException(serving.get(0).node()
-                    + " serves this cluster, which a forced start would split. Start this node with start_app");
+            throw new IOException(serving.get(0).node() + " is still serving this cluster, so force_boot would cause a"
+                    + " split brain. Start this node with start_app");
         }
         ownData.change(() -> ForceBoot.prepare(folder.metadata(), forgotten));
     }
@@ -170,7 +172,7 @@ public final class MemberCommands implements MemberControl {
     public MajorityReport standing(NodeName asking) {
         OpenBroker running = host.broker();
         if (running == null || state.isStarting()) {
-            throw new IllegalStateException("the broker does not run");
+            throw new IllegalStateException("the broker is not running");
         }
         return unchecked(() -> running.forceBoots().standing(asking));
     }
@@ -232,7 +234,8 @@ public final class MemberCommands implements MemberControl {
             if (lost.isPresent()) {
                 return lost.get();
             }
-            LOG.warn("other nodes failed while this one left, so it takes part again until its queues are safe");
+            LOG.warn(
+                    "other nodes failed while this node was leaving, so it stays in the cluster until its queues are safe");
         }
     }
 
@@ -254,8 +257,7 @@ public final class MemberCommands implements MemberControl {
         host.whileStopped(() -> {
             Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
             if (!entry.isMemberOf(cluster)) {
-                throw new IOException(
-                        "the node at " + control + " does not have this one in its cluster. Use join_cluster");
+                throw new IOException("this node is not a member of the cluster at " + control + ". Use join_cluster");
             }
             ownData.change(() -> entry.enter(cluster, false));
             return true;

@@ -98,7 +98,7 @@ public final class MemberStatus {
     private List<String> waitsFor(String state, String obstacle) {
         return switch (state) {
             case "stopped" -> List.of("start_app");
-            case "waiting" -> List.of("the data directory, which another process has");
+            case "waiting" -> List.of("the data directory, which another process has locked");
             case "stopping" -> List.of("other nodes to take over its queues");
             case "starting" -> List.of(toStart(obstacle));
             case "leaving" -> List.of(toLeave());
@@ -112,7 +112,7 @@ public final class MemberStatus {
             return obstacle.isEmpty() ? "its data to be read" : roster == null ? "a cluster: " + obstacle : obstacle;
         }
         if (roles.equals(RaftRoles.UNKNOWN)) {
-            return "the nodes " + controls.keySet() + ": all to found a cluster, or a majority to let it join";
+            return "the nodes " + controls.keySet() + ": all to form a cluster, or a majority to let it join";
         }
         if (store.hasMajority()) {
             return "its queues and definitions to be loaded";
@@ -130,7 +130,9 @@ public final class MemberStatus {
         if (roles.leader() == null) {
             return majority();
         }
-        return queues == 0 ? "the end of its vote" : "other nodes to have " + queues + " of its queues in sync";
+        return queues == 0
+                ? "its removal from the Raft voters"
+                : "other nodes to have " + queues + " of its queues in sync";
     }
 
     private String majority() {

@@ -31,7 +31,7 @@ public record StartWait(CompletableFuture<?> aborted, Duration interval) {
                 return;
             } catch (TimeoutException e) {
                 LOG.warn(
-                        "the start has waited {} s for {}",
+                        "startup has waited {} s for {}",
                         interval.multipliedBy(rounds).toSeconds(),
                         what.get());
             }

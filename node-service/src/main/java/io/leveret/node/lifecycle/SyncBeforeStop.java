@@ -1,5 +1,6 @@
 package io.leveret.node.lifecycle;
 
+import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
@@ -45,7 +46,7 @@ public final class SyncBeforeStop {
             for (QueueName queue = awaited(end); queue != null; queue = awaited(end)) {
                 if (clock.nanoTime() - end >= 0) {
                     LOG.warn(
-                            "this node stops although no mirror of {} is in sync: LEVERET_STOP_SYNC_SECONDS is over",
+                            "stopping although no mirror of queue {} is in sync: LEVERET_STOP_SYNC_SECONDS has elapsed",
                             queue);
                     return;
                 }
@@ -56,7 +57,7 @@ public final class SyncBeforeStop {
                 Pause.millis(LOOK_MILLIS);
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("this node stops without knowing whether its mirrors are in sync: {}", e.toString());
+            LOG.warn("stopping without knowing whether the mirrors are in sync: {}", Causes.describe(e));
         }
     }
 

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
+import io.leveret.model.Values;
 import io.leveret.node.runtime.RecentItems;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class NodeLog {
         SLF4JBridgeHandler.install();
         if (!setLevel(level)) {
             throw new IllegalArgumentException(
-                    "LEVERET_LOG_LEVEL: '" + level + "' is none of debug, info, warn, error and off");
+                    "LEVERET_LOG_LEVEL: " + Values.invalid("log level", level, "debug, info, warn, error or off"));
         }
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(context);

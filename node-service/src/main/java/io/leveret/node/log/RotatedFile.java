@@ -35,8 +35,8 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         file.setTriggeringPolicy(full);
         file.start();
         if (!file.isStarted()) {
-            throw new IllegalArgumentException(
-                    "LEVERET_LOG_FILE: " + path + " cannot be written. Give its folder to the user who runs the node");
+            throw new IllegalArgumentException("LEVERET_LOG_FILE: cannot write " + path
+                    + ". Make its directory writable for the user that runs the node");
         }
         return file;
     }
@@ -73,7 +73,7 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         } else if (file.getParentFile().canWrite()) {
             rollover();
         } else {
-            throw new IOException("the node may not rename files in " + file.getParent());
+            throw new IOException("no permission to rename files in " + file.getParent());
         }
     }
 }

@@ -81,7 +81,7 @@ final class DefinitionFollower {
         fault = refusals.stream()
                 .flatMap(Optional::stream)
                 .findFirst()
-                .map(each -> "a definition cannot be copied: " + each)
+                .map(each -> "definition sync failed: " + each)
                 .orElse(null);
     }
 
@@ -134,7 +134,7 @@ final class DefinitionFollower {
     /** Deletes all queues, whose ids mean nothing in a new pair. Their messages are set aside. */
     void clear() throws LinkException {
         List<DefinitionChange> removals = new VhostDefinitions(here(), local.name()).withoutQueues();
-        setAside(removals, "they were here before this vhost became the copy of another cluster");
+        setAside(removals, "they were here before this vhost became passive");
         Optional<String> refusal = local.define(removals);
         if (refusal.isPresent()) {
             throw new LinkException(refusal.get());

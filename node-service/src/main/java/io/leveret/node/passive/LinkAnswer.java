@@ -53,7 +53,7 @@ record LinkAnswer(Site site, @Nullable Snapshot definitions, List<CopyAnswer> an
             RecordReader in = new RecordReader(bytes);
             String refusal = in.getOptionalText();
             if (refusal != null) {
-                throw new LinkException("the other cluster refuses: " + refusal);
+                throw new LinkException("the other cluster refused the request: " + refusal);
             }
             Site site = new Site(
                     new UUID(in.getFixedLong(), in.getFixedLong()),
@@ -68,7 +68,7 @@ record LinkAnswer(Site site, @Nullable Snapshot definitions, List<CopyAnswer> an
                     in.getFlag() ? new Snapshot(in.getFixedLong(), in.getBytes()) : null,
                     in.getList(CopyCodec::readAnswer));
         } catch (CodecException e) {
-            throw new LinkException("the answer of the other cluster cannot be read: " + e.getMessage());
+            throw new LinkException("malformed response from the other cluster: " + e.getMessage());
         }
     }
 }

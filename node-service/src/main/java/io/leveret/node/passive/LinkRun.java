@@ -67,7 +67,7 @@ final class LinkRun implements VhostCopy.Sites {
     private Replication change(LocalVhost.Revision revision) throws LinkException {
         return local.change((current, image) -> {
             if (!continues(current)) {
-                throw new LinkException("the replication of this vhost was changed");
+                throw new LinkException("the replication settings of this vhost have changed");
             }
             return revision.of(current, image);
         });
@@ -150,7 +150,7 @@ final class LinkRun implements VhostCopy.Sites {
         if (!continues(current)
                 || !aligned(current, image).equals(current)
                 || answer.answers().size() != calls.size()) {
-            throw new LinkException("one of the clusters has changed, so they are compared again");
+            throw new LinkException("the state of a cluster has changed; resynchronising");
         }
         definitions.follow(answer.definitions());
         return new VhostCopy.Polled(definitions.queues(), answer.answers());
@@ -183,7 +183,9 @@ final class LinkRun implements VhostCopy.Sites {
     /** Why the last round has not copied everything that it should; null if it has. */
     @Nullable
     String fault() {
-        return alarm == null ? faultBesidesAlarm() : "an alarm of this cluster stops the copying: " + alarm;
+        return alarm == null
+                ? faultBesidesAlarm()
+                : "replication is paused by a resource alarm in this cluster: " + alarm;
     }
 
     @Nullable

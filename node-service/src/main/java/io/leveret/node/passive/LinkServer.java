@@ -70,7 +70,7 @@ public final class LinkServer implements AutoCloseable {
     private CompletionStage<LinkAnswer> answer(ClusterImage image, VhostName vhost, LinkRequest request) {
         if (!new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS)) {
             return CompletableFuture.failedFuture(new LinkException(
-                    "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is off. Upgrade all its nodes"));
+                    "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is disabled. Upgrade all its nodes"));
         } else if (request instanceof LinkRequest.Poll poll) {
             return poll(image, vhost, poll);
         } else if (request instanceof LinkRequest.Hello) {

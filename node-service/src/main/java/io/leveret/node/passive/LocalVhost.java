@@ -1,5 +1,6 @@
 package io.leveret.node.passive;
 
+import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -18,6 +19,7 @@ import io.leveret.node.runtime.Interruption;
 import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -195,7 +197,8 @@ record LocalVhost(LinkServices node, VhostName name) {
             throw new LinkException(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (TimeoutException e) {
-            throw new LinkException("this cluster has not answered in " + ANSWER_SECONDS_MAX + " seconds");
+            throw new LinkException(
+                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(ANSWER_SECONDS_MAX)));
         } catch (InterruptedException e) {
             Interruption.keep();
             throw new LinkException("this node is stopping");

@@ -98,7 +98,7 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
     /** What the metadata tells of a vhost, when no node reports its link. */
     public StandbyView stored(VhostName vhost, Replication replication) {
         return LinkStatus.NONE
-                .failed("the node that runs the link does not answer")
+                .failed("the node that runs the replication link is not responding")
                 .view(vhost, replication, null, null, node.clock().currentTimeMillis());
     }
 

@@ -105,12 +105,12 @@ final class Switchover {
         // A publish may be between two nodes during one round.
         stillRounds = isStill(run, QueueMode.PAUSED, run.fault()) ? stillRounds + 1 : 0;
         if (run.site().revision() != revision) {
-            fail("the active cluster has ended it");
+            fail("the active cluster cancelled it");
         } else if (stillRounds > 1) {
             run.tell(new LinkRequest.HandOver(revision, local.replication().epochBase()));
         } else if (isLate()) {
             run.tell(new LinkRequest.Resume(revision));
-            fail("it was cancelled after waiting " + DRAIN_SECONDS_MAX + " seconds for " + waitingFor);
+            fail("it timed out after waiting " + DRAIN_SECONDS_MAX + " seconds for " + waitingFor);
         }
     }
 

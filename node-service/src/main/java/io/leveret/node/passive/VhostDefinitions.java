@@ -85,7 +85,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
             }
             return new VhostDefinitions(image, vhost);
         } catch (CodecException e) {
-            throw new LinkException("the definitions of the other cluster cannot be read: " + e.getMessage());
+            throw new LinkException("cannot read the definitions of the other cluster: " + e.getMessage());
         }
     }
 

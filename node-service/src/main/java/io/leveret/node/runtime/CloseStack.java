@@ -25,7 +25,7 @@ public final class CloseStack implements AutoCloseable {
             try {
                 parts.pop().close();
             } catch (Exception e) {
-                LOG.warn("closing failed", e);
+                LOG.warn("failed to close a component during shutdown", e);
             }
         }
     }

@@ -125,7 +125,7 @@ public final class DiskDeadline implements AutoCloseable {
             change(true);
             // After the listeners, because the file of the log may be on the same disk.
             LOG.error(
-                    "the disk hangs: {} of {} has taken longer than {} s",
+                    "disk is not responding: {} of {} has taken longer than {} s",
                     oldest.what,
                     oldest.file,
                     Duration.ofNanos(deadlineNanos).toSeconds());

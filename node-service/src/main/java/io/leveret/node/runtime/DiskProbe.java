@@ -36,7 +36,7 @@ public final class DiskProbe implements AutoCloseable {
     }
 
     private long write() {
-        DiskDeadline.Operation operation = deadline.begin("an fsync", name);
+        DiskDeadline.Operation operation = deadline.begin("fsync", name);
         try {
             count++;
             file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, count), 0);

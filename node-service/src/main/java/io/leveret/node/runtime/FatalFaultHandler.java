@@ -17,8 +17,8 @@ public final class FatalFaultHandler implements FaultHandler {
     @Override
     public void fatal(String what, Throwable cause) {
         try {
-            Thread report =
-                    NamedThreads.named("leveret-fatal", () -> LOG.error("this node stops now: {}", what, cause));
+            Thread report = NamedThreads.named(
+                    "leveret-fatal", () -> LOG.error("fatal error, this node stops: {}", what, cause));
             report.start();
             report.join(LOG_MILLIS_MAX);
         } catch (InterruptedException e) {

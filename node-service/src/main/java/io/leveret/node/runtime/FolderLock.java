@@ -40,7 +40,7 @@ public final class FolderLock implements AutoCloseable {
             }
         }
         if (lock == null) {
-            throw new IOException("the folder " + folder + " is in use by another node");
+            throw new IOException("the data directory " + folder + " is locked by another node");
         }
         return new FolderLock(channel);
     }

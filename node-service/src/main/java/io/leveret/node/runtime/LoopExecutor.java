@@ -108,7 +108,7 @@ final class LoopExecutor implements SerialExecutor {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            faults.fatal("a task on an event loop failed", e);
+            faults.fatal("unexpected error on an event loop", e);
         }
     }
 }

@@ -72,7 +72,7 @@ public final class OwnAddresses {
             if (isLiteral(host) || clock.nanoTime() - start >= LOOK_UP_NANOS_MAX || !pause()) {
                 throw new UnknownHostException(
                         found.all().isEmpty()
-                                ? "the name " + host + " cannot be resolved"
+                                ? "cannot resolve host " + host
                                 : host + elsewhere(host, found.all()) + " is not an address of this machine");
             }
         }

@@ -12,7 +12,7 @@ public final class UnknownFormatException extends IOException {
      */
     public UnknownFormatException(Object place, String found) {
         super(place + " has a format that this release of Leveret cannot read: " + found
-                + ". It is not damaged, and stays as it is. Start the node with the release that wrote it: see"
+                + ". It is not corrupt, and was left unchanged." + " Start the node with the release that wrote it: see"
                 + " docs/operating/upgrading.md");
     }
 }

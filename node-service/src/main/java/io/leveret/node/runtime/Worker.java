@@ -75,7 +75,7 @@ public final class Worker implements AutoCloseable {
                 await(step.run());
             }
         } catch (RuntimeException | Error e) {
-            faults.fatal("a step of " + thread.getName() + " failed", e);
+            faults.fatal("unexpected error in thread " + thread.getName(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.setaside;
 
+import io.leveret.model.Causes;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.Message;
@@ -52,8 +53,8 @@ public final class SetAside {
     /** Each status request lists the folder, and a description never changes. */
     private Map<String, SetAsideQueue> described = new HashMap<>();
 
-    private final BlockingThread reader = new BlockingThread(
-            "set-aside", fault -> LOG.error("the messages that are set aside cannot be listed", fault));
+    private final BlockingThread reader =
+            new BlockingThread("set-aside", fault -> LOG.error("cannot list the set-aside messages", fault));
     private final AtomicBoolean isGlancing = new AtomicBoolean();
     private volatile @Nullable List<SetAsideQueue> glanced;
 
@@ -101,8 +102,8 @@ public final class SetAside {
         } catch (IOException e) {
             FileTree.delete(draft);
             throw new IOException(
-                    "messages cannot be set aside in " + folder + ", so this node keeps its data as it is: "
-                            + e.getMessage(),
+                    "cannot set messages aside in " + folder + ", so this node keeps its data unchanged: "
+                            + Causes.describe(e),
                     e);
         }
     }
@@ -188,7 +189,7 @@ public final class SetAside {
             }
             // The messages have checksums of their own, so they can still be restored into a queue that an operator
             // names.
-            return Optional.of(counted(id, file + " is damaged, so their queue is not known"));
+            return Optional.of(counted(id, file + " is corrupt, so their queue is not known"));
         }
     }
 
@@ -235,7 +236,7 @@ public final class SetAside {
             }
         }
         if (messages.isEmpty() && from.messages() < queue.messages()) {
-            throw new IOException(messagesOf(queue.id()) + " is damaged. " + from.messages()
+            throw new IOException(messagesOf(queue.id()) + " is corrupt. " + from.messages()
                     + " messages are restored, and the other " + (queue.messages() - from.messages())
                     + " cannot be read. The file stays until discard_set_aside");
         }

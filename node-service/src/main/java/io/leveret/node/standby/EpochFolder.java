@@ -1,5 +1,6 @@
 package io.leveret.node.standby;
 
+import io.leveret.model.Causes;
 import io.leveret.node.journal.JournalHandover;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
@@ -76,7 +77,7 @@ final class EpochFolder {
             if (attempt == ATTEMPTS) {
                 throw new IOException("another process still writes to " + data);
             }
-            LOG.info("the data has changed while it was taken over; trying again");
+            LOG.info("the data directory changed during the takeover; retrying");
         }
         deleteEarlier();
         return made;
@@ -158,7 +159,7 @@ final class EpochFolder {
                 try {
                     FileTree.delete(each);
                 } catch (IOException e) {
-                    LOG.info("{} could not be deleted yet: {}", each, e.toString());
+                    LOG.info("cannot delete {} yet: {}", each, Causes.describe(e));
                 }
             }
         }

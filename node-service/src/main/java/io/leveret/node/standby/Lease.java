@@ -1,5 +1,6 @@
 package io.leveret.node.standby;
 
+import io.leveret.model.Causes;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Worker;
@@ -141,7 +142,7 @@ public final class Lease implements WriteLease, AutoCloseable {
             LeaseFiles.write(file, record(true));
             checkDurable();
         } catch (IOException e) {
-            LOG.warn("the lease on the data directory was not renewed: {}", e.toString());
+            LOG.warn("cannot renew the lease on the data directory: {}", Causes.describe(e));
             return RETRY_NANOS;
         }
         renewals++;
@@ -157,7 +158,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     private long watch() {
         long left = endsAt - clock.nanoTime();
         if (left <= 0) {
-            lose("it was not renewed in time");
+            lose("it expired before it could be renewed");
             return Worker.UNTIL_RUNG;
         }
         return left;
@@ -166,7 +167,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     @Override
     public void checkWrite() throws IOException {
         if (isLost.get() || endsAt - clock.nanoTime() <= 0) {
-            throw lose("it was not renewed in time");
+            throw lose("it expired before it could be renewed");
         }
     }
 
@@ -174,7 +175,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     public void checkDurable() throws IOException {
         checkWrite();
         if (files.isFollowed(epoch)) {
-            throw lose("another process has it");
+            throw lose("another process has taken it over");
         }
     }
 
@@ -182,7 +183,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     private IOException lose(String why) {
         IOException lost = new IOException("this process has lost its lease on the data directory: " + why);
         if (!isLost.getAndSet(true)) {
-            faults.fatal("epoch " + epoch + " is over", lost);
+            faults.fatal("the storage lease of epoch " + epoch + " is lost", lost);
         }
         return lost;
     }

@@ -56,8 +56,8 @@ public final class Standby {
     public Turn await(Runnable rehearsal) throws IOException, InterruptedException {
         if (!FileTree.isFolder(data)) {
             throw new IOException(
-                    "the data directory " + data + " does not exist. Make it on the shared storage, once, so"
-                            + " that storage which is not mounted is not taken for a new node");
+                    "the data directory " + data + " does not exist. Check that the shared storage is mounted."
+                            + " For a new node, create the directory there");
         }
         LeaseFiles files = new LeaseFiles(data);
         LeaseJudge judge =

@@ -1,5 +1,6 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -53,7 +54,7 @@ public final class CertificateExpiry {
                     .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
                     .toList();
         } catch (GeneralSecurityException e) {
-            throw new UncheckedIOException(new IOException("a certificate cannot be read", e));
+            throw new UncheckedIOException(new IOException("cannot read a certificate: " + Causes.describe(e), e));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -32,7 +32,7 @@ public final class TlsMaterial {
     private final X509ExtendedTrustManager authorities = new ReloadableTrustManager(() -> {
         X509ExtendedTrustManager latest = state().authorities;
         if (latest == null) {
-            throw new IllegalStateException("there are no authorities");
+            throw new IllegalStateException("no CA certificates are configured");
         }
         return latest;
     });
@@ -80,14 +80,14 @@ public final class TlsMaterial {
                             .filter(X509ExtendedKeyManager.class::isInstance)
                             .map(X509ExtendedKeyManager.class::cast)
                             .findFirst()
-                            .orElseThrow(() -> new IllegalStateException("there is no key")),
+                            .orElseThrow(() -> new IllegalStateException("no private key is configured")),
                     Arrays.stream(trust)
                             .filter(X509ExtendedTrustManager.class::isInstance)
                             .map(X509ExtendedTrustManager.class::cast)
                             .findFirst()
                             .orElse(null));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the TLS certificates cannot be used: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot load the TLS certificates: " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.upgrade;
 
+import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.discovery.RosterFile;
@@ -91,7 +92,7 @@ public final class DataUpgrade {
             swap.clear();
             // Without a cause, because a start prints the innermost message.
             throw new IOException("the data of release 0.1.0 in " + data + " was not converted, and is unchanged: "
-                    + (e.getMessage() == null ? e : e.getMessage()));
+                    + Causes.describe(e));
         }
         return swap.steps();
     }
@@ -135,10 +136,10 @@ public final class DataUpgrade {
             needed += size(part);
         }
         if (disk.getUsableSpace() < needed) {
-            throw new IOException("converting the data of release 0.1.0 in " + data + " takes "
-                    + ((needed >> MIB_SHIFT) + 1) + " MiB beside the original, and "
-                    + (disk.getUsableSpace() >> MIB_SHIFT)
-                    + " MiB are free. Make room, or move the folder to a larger disk. Nothing was changed");
+            throw new IOException(
+                    "converting the data of release 0.1.0 in " + data + " takes " + ((needed >> MIB_SHIFT) + 1)
+                            + " MiB beside the original, and " + (disk.getUsableSpace() >> MIB_SHIFT)
+                            + " MiB are free. Free disk space, or move the directory to a larger disk. Nothing was changed");
         }
     }
 

@@ -91,8 +91,8 @@ final class FolderSwap {
 
     private void mark() throws IOException {
         if (!FileTree.exists(fresh.resolve(IDENTITY))) {
-            throw new IOException("the conversion of " + data + " was interrupted, and " + fresh + " is gone. Put"
-                    + " it back, or restore the data directory from a copy");
+            throw new IOException("the conversion of " + data + " was interrupted, and " + fresh
+                    + " is gone. Put it back, or restore the data directory from a backup");
         }
         for (Path each : List.of(fresh, work, data)) {
             AtomicFile.fsyncFolder(each);

@@ -1,5 +1,6 @@
 package io.leveret.node.upgrade;
 
+import io.leveret.model.Causes;
 import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ForceBootReport;
@@ -78,7 +79,7 @@ public final class StoredVersions {
         } catch (UnknownFormatException e) {
             throw e;
         } catch (IOException e) {
-            LOG.debug("a version cannot be read: {}", e.toString());
+            LOG.debug("a version cannot be read: {}", Causes.describe(e));
         }
     }
 }

@@ -170,7 +170,7 @@ class CopyBindingsTest {
     @Test
     void aMissingExchangeIsNamed() {
         upstream.exchanges.clear();
-        assertThatThrownBy(() -> copy().open()).hasMessage("there is no exchange 'events'");
+        assertThatThrownBy(() -> copy().open()).hasMessage("exchange 'events' not found");
         assertThat(upstream.queues).isEmpty();
     }
 }

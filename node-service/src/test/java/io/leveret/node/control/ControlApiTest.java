@@ -54,8 +54,8 @@ class ControlApiTest {
         long now = System.currentTimeMillis();
         String nonce = UUID.randomUUID().toString();
         expect(200, node.getSigned(ControlFixture.SECRET, now, nonce));
-        expect(401, "sent before", node.getSigned(ControlFixture.SECRET, now, nonce));
-        expect(401, "another secret", node.getSigned("wrong", now, nonce + "1"));
+        expect(401, "replayed request", node.getSigned(ControlFixture.SECRET, now, nonce));
+        expect(401, "same cluster secret", node.getSigned("wrong", now, nonce + "1"));
         expect(401, "too old", node.getSigned(ControlFixture.SECRET, now - 100_000, nonce + "2"));
         expect(401, "nonce", node.getSigned(ControlFixture.SECRET, now, "short"));
     }
@@ -358,7 +358,7 @@ class ControlApiTest {
                     200,
                     "\"publish\":[null,",
                     node.get("/past/queue?vhost=%2F&name=counted.q&rates=publish&age=600&step=10"));
-            expect(400, "whole seconds from 1", node.get("/overview?msg_rates_age=60&msg_rates_incr=0"));
+            expect(400, "whole seconds, 1 or more", node.get("/overview?msg_rates_age=60&msg_rates_incr=0"));
             assertThat(queue.body())
                     .contains("\"message_bytes_persistent\":10", "\"messages_ready_ram\":2", "\"len\":2");
         }
@@ -453,7 +453,7 @@ class ControlApiTest {
 
     @Test
     void aDiskThatHangsIsAnAlarm() {
-        ErrorLines.expect("the disk hangs");
+        ErrorLines.expect("disk is not responding");
         DiskDeadline.Operation fsync = node.diskDeadline.begin("an fsync", "a file");
         Awaitility.await().until(node.diskDeadline::isHanging);
         expect(503, "\"resource\":\"disk response\"", node.get("/health/checks/local-alarms"));

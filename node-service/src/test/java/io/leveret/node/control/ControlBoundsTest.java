@@ -194,7 +194,7 @@ class ControlBoundsTest {
         String name =
                 misdirected.response().headers().firstValue(Receivers.HEADER).orElseThrow();
         expect(200, node.getSigned(ControlFixture.SECRET, now, name + "." + random));
-        expect(401, "sent before", node.getSigned(ControlFixture.SECRET, now, name + "." + random));
+        expect(401, "replayed request", node.getSigned(ControlFixture.SECRET, now, name + "." + random));
     }
 
     @Test

@@ -112,7 +112,7 @@ class ClusteringTest extends WholeNodesTest {
             b.store()
                     .propose(new ClusterCommand.NodeDown(
                             a.address.name(), a.store().boot()));
-            await().until(() -> reset.isDone() || log.has("it takes part again"));
+            await().until(() -> reset.isDone() || log.has("it stays in the cluster until"));
         }
         a.store().suspend(false);
 
@@ -261,7 +261,7 @@ class ClusteringTest extends WholeNodesTest {
         c.process.startBroker();
 
         Node clone = new Node("c", Map.of("LEVERET_DATA", copy.toString()));
-        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("c runs already");
+        assertThatThrownBy(clone.process::startBroker).hasMessageContaining("c is already running");
         b.environment.put("LEVERET_DATA", copy.toString());
         assertThatThrownBy(b.newProcess()::startBroker).hasMessageContaining("does not belong to b, but to c");
 

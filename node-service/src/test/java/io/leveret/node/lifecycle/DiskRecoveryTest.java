@@ -173,7 +173,7 @@ class DiskRecoveryTest extends WholeNodesTest {
 
     @Test
     void aNodeWhoseMetadataContradictsTheMajoritySetsItsMessagesAside() throws Exception {
-        ErrorLines.expect("because a disk was set back");
+        ErrorLines.expect("was restored to an earlier state");
         startThree();
         // No peer can notice this snapshot, because it is newer than all that c has seen.
         c.process.stopBroker();

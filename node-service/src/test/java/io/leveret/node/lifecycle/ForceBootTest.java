@@ -98,7 +98,7 @@ class ForceBootTest extends WholeNodesTest {
         a.expectAll("ha.unsynced");
         assertThat(report(a)).contains("lonely DELETED 0 0");
 
-        assertThatThrownBy(b.process::forceBoot).hasMessageContaining("a serves this cluster");
+        assertThatThrownBy(b.process::forceBoot).hasMessageContaining("a is still serving this cluster");
         assertThatThrownBy(b.process::startBroker).hasMessageContaining("has split the cluster");
         a.process.stopBroker();
         b.process.startBroker();

@@ -49,7 +49,7 @@ class RenamingTest extends WholeNodesTest {
         c.fill("lonely");
         Node z = order(c, "z");
         assertThatThrownBy(() -> c.process.member().rename(new NodeName("b")))
-                .hasMessageContaining("has a node b already");
+                .hasMessageContaining("node b already exists");
         assertThatThrownBy(() -> c.process.member().rename(new NodeName("y")))
                 .hasMessageContaining("add y to its ha-params");
 

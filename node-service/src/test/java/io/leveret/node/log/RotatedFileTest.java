@@ -62,6 +62,6 @@ class RotatedFileTest {
 
     @Test
     void aFileThatCannotBeWrittenIsRefused() {
-        assertThatThrownBy(() -> open(folder)).hasMessageStartingWith("LEVERET_LOG_FILE: " + folder);
+        assertThatThrownBy(() -> open(folder)).hasMessageStartingWith("LEVERET_LOG_FILE: cannot write " + folder);
     }
 }

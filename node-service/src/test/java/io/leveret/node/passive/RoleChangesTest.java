@@ -88,7 +88,7 @@ class RoleChangesTest extends TwoClusters {
                 "['amqp://plain:secret" + host + "']",
                 "for administrators",
                 "['amqp://plain:secret2" + host + "']",
-                "the password is wrong",
+                "wrong user name or password",
                 "['amqp://plain:secret" + host + "/other']",
                 "names vhost 'other'",
                 "['amqp://']",

@@ -95,7 +95,7 @@ class OwnAddressesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "nobody       | the name nobody cannot be resolved                    | 20",
+                "nobody       | cannot resolve host nobody                            | 20",
                 "node2        | node2 (172.18.0.3) is not an address of this machine  | 20",
                 "172.18.0.3   | 172.18.0.3 is not an address of this machine          | 0",
                 "two-networks | has several addresses here, 172.18.0.2, 172.19.0.2; give the one to listen on | 0"

@@ -44,7 +44,7 @@ class RuntimeFilesTest {
         FolderLock lock = FolderLock.take(data);
         assertThatThrownBy(() -> FolderLock.take(data))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("in use");
+                .hasMessageContaining("locked by another node");
         lock.close();
         FolderLock.take(data).close();
     }

@@ -70,7 +70,7 @@ class WorkerTest {
         });
         await().until(() -> !faults.isEmpty());
         worker.close();
-        assertThat(faults).containsExactly("a step of leveret-test failed: broken");
+        assertThat(faults).containsExactly("unexpected error in thread leveret-test: broken");
     }
 
     @Test

@@ -87,7 +87,9 @@ class EpochFolderTest {
     void theDataOfANodeWithoutAStandbyIsTakenOverWhenItHasStopped() throws IOException {
         fill(data, "alone");
         FolderLock running = FolderLock.take(data);
-        assertThatThrownBy(() -> make(1)).isInstanceOf(IOException.class).hasMessageContaining("in use");
+        assertThatThrownBy(() -> make(1))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("locked by another node");
         running.close();
 
         Path second = make(2);

@@ -64,7 +64,7 @@ class LeaseTest {
         clock.advance(1);
 
         assertThatThrownBy(lease::checkWrite).isInstanceOf(IOException.class);
-        assertThat(fatal).hasSize(1).first().asString().contains("not renewed in time");
+        assertThat(fatal).hasSize(1).first().asString().contains("expired before it could be renewed");
     }
 
     @Test
@@ -87,7 +87,7 @@ class LeaseTest {
 
         lease.checkWrite();
         assertThatThrownBy(lease::checkDurable).isInstanceOf(IOException.class);
-        assertThat(fatal).hasSize(1).first().asString().contains("another process has it");
+        assertThat(fatal).hasSize(1).first().asString().contains("another process has taken it over");
     }
 
     @Test
@@ -110,6 +110,6 @@ class LeaseTest {
         clock.advance(4);
         lease.renew();
         clock.advance(1);
-        assertThatThrownBy(lease::checkWrite).hasMessageContaining("not renewed in time");
+        assertThatThrownBy(lease::checkWrite).hasMessageContaining("expired before it could be renewed");
     }
 }

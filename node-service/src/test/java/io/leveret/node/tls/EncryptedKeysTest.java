@@ -54,7 +54,7 @@ class EncryptedKeysTest {
                 .isNotNull();
         assertThatThrownBy(() -> new WatchedBundles(new TlsFiles(both, both, "black tea", null)))
                 .rootCause()
-                .hasMessageContainingAll("both.pem", "password correct?");
+                .hasMessageContainingAll("both.pem", "Check its password");
         assertThatThrownBy(() -> new TlsFiles(both, both, null, null).pemKey().read())
                 .hasMessageContaining("is encrypted. Set its password");
     }

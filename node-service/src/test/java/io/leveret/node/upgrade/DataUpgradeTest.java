@@ -126,7 +126,7 @@ class DataUpgradeTest {
 
     @Test
     void damageInTheOriginalCostsOnlyTheMessageThatItHits() throws Exception {
-        ErrorLines.expect("is damaged");
+        ErrorLines.expect("is corrupt");
         String hit = published("old", 150, 151).get(0);
         for (Path each : FileTree.list(data.resolve("journal"))) {
             if (each.toString().contains("segment-")) {
@@ -144,7 +144,7 @@ class DataUpgradeTest {
     void damagedMetadataChangesNothing() throws IOException {
         Files.write(StoredNode.last(data, "snapshot\\.[0-9_]+"), new byte[100]);
         original = files(data);
-        expectRefusal("metadata is damaged");
+        expectRefusal("metadata is corrupt");
     }
 
     @Test

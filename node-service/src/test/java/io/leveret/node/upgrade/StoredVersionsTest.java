@@ -143,7 +143,7 @@ class StoredVersionsTest {
             assertThatThrownBy(() -> node.run(channel -> {}))
                     .rootCause()
                     .isInstanceOf(UnknownFormatException.class)
-                    .hasMessageContainingAll(named.toString(), "version " + LATER, "is not damaged");
+                    .hasMessageContainingAll(named.toString(), "version " + LATER, "is not corrupt");
             assertThat(files(data)).isEqualTo(before);
         }
     }

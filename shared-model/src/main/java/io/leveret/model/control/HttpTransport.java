@@ -88,7 +88,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         try {
             return request.reachableUri();
         } catch (UnknownHostException e) {
-            throw new ConnectException("no address for " + e.getMessage());
+            throw new ConnectException("cannot resolve host " + e.getMessage());
         }
     }
 

@@ -35,7 +35,7 @@ final class VouchedCertificates extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         if (chain.length == 0 || !isVouchedFor.test(chain[0].getEncoded())) {
-            throw new CertificateException("no node with the cluster's secret has vouched for this certificate");
+            throw new CertificateException("untrusted certificate: no node with the cluster secret has vouched for it");
         }
     }
 

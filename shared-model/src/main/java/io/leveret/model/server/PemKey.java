@@ -40,8 +40,8 @@ public record PemKey(String location, @Nullable String password) implements Prot
             throw new IllegalStateException("the key in " + location + " is encrypted. Set its password");
         }
         String plain = KeyDecryption.decrypt(key.group(), password)
-                .orElseThrow(() -> new IllegalStateException(
-                        "the key in " + location + " cannot be decrypted. Is its password correct?"));
+                .orElseThrow(() ->
+                        new IllegalStateException("cannot decrypt the key in " + location + ". Check its password"));
         return text.substring(0, key.start()) + plain + text.substring(key.end());
     }
 

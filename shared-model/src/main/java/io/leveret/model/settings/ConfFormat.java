@@ -44,7 +44,7 @@ final class ConfFormat {
             }
             Matcher parts = LINE.matcher(stripped);
             if (!parts.matches()) {
-                String reason = stripped.contains("=") ? "this is not 'key = value'" : "no value";
+                String reason = stripped.contains("=") ? "syntax error, expected 'key = value'" : "no value";
                 faults.add(place + " " + stripped.split("[\\s=]", 2)[0] + ": " + reason);
                 continue;
             }

@@ -77,8 +77,9 @@ final class Discovery {
                 if (value(HOSTNAME).isEmpty() || value(SIZE).isEmpty()) {
                     remarks.fault(
                             backend,
-                            "say with " + HOSTNAME + " which name leads to all nodes, and with " + SIZE
-                                    + " how many found the cluster. Nodes that do not see each other yet could found several otherwise");
+                            "DNS discovery needs " + HOSTNAME + " (the name that resolves to all nodes) and " + SIZE
+                                    + " (how many form the cluster). Otherwise nodes that cannot see"
+                                    + " each other yet could form separate clusters");
                 }
                 variables.put(DNS, value(HOSTNAME));
                 variables.put("LEVERET_EXPECTED_NODES", value(SIZE));
@@ -90,8 +91,8 @@ final class Discovery {
             default -> {
                 remarks.fault(
                         backend,
-                        "nodes cannot find each other in this way. Name all of them in LEVERET_INITIAL_MEMBERS,"
-                                + " or with " + NODES + "1 and so on");
+                        "unsupported peer discovery backend. List all nodes in LEVERET_INITIAL_MEMBERS, or with "
+                                + NODES + "1 and so on");
                 return List.of();
             }
         }

@@ -63,7 +63,8 @@ final class EnvFile {
             return;
         }
         if (line.startsWith("ulimit ")) {
-            remarks.withoutEffect(new Setting(place, "ulimit", ""), "the limits of the service or container count");
+            remarks.withoutEffect(
+                    new Setting(place, "ulimit", ""), "set the limits on the service or container instead");
             return;
         }
         Matcher assignment = ASSIGNMENT.matcher(line);
@@ -72,7 +73,7 @@ final class EnvFile {
             remarks.faults()
                     .add(
                             place
-                                    + " no shell runs this file. Write NAME=value; the value may have quotes, $NAME and $(hostname)");
+                                    + " unsupported shell syntax. Write NAME=value; the value may have quotes, $NAME and $(hostname)");
             return;
         }
         String name = assignment.group(1);

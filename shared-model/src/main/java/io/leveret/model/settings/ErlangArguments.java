@@ -33,7 +33,7 @@ final class ErlangArguments {
         try {
             ClassicFormat.read(setting.place(), ErlangTermReader.read(term), into, remarks.faults());
         } catch (ErlangTermReader.NotATermException e) {
-            remarks.fault(setting, "its value is not a term of Erlang without spaces. Write it into rabbitmq.conf");
+            remarks.fault(setting, "its value is not an Erlang term without spaces. Write it into rabbitmq.conf");
         }
     }
 }

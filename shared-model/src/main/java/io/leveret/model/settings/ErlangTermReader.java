@@ -38,7 +38,7 @@ final class ErlangTermReader {
         reader.expect('.');
         reader.skipSpace();
         if (reader.at < reader.text.length()) {
-            throw reader.fault("there is more after the full stop that ends the term");
+            throw reader.fault("unexpected text after the final full stop");
         }
         return term;
     }
@@ -152,7 +152,7 @@ final class ErlangTermReader {
 
     private char peek() throws NotATermException {
         if (at >= text.length()) {
-            throw fault("the file ends too early");
+            throw fault("unexpected end of file");
         }
         return text.charAt(at);
     }

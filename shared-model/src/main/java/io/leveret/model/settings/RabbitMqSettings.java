@@ -95,7 +95,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         if (!cookie.isBlank() && cookie.strip().length() < SECRET_LENGTH_USUAL) {
             remarks.warnings()
                     .add("RABBITMQ_ERLANG_COOKIE: it has fewer than " + SECRET_LENGTH_USUAL
-                            + " characters, and who guesses it controls the cluster");
+                            + " characters, and anyone who guesses it controls the cluster");
         }
         environment.forEach((name, value) -> {
             if (!value.isBlank()) {

@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -74,8 +75,7 @@ final class SettingFiles {
             }
         }
         if (!given.isBlank()) {
-            remarks.warnings()
-                    .add("RABBITMQ_CONFIG_FILE: there is no file " + given + ", also not with .conf or .config");
+            remarks.warnings().add("RABBITMQ_CONFIG_FILE: file " + given + " not found (also tried .conf and .config)");
         }
         return null;
     }
@@ -95,7 +95,7 @@ final class SettingFiles {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
             found.forEach(files::add);
         } catch (IOException e) {
-            remarks.faults().add(folder + ": the folder cannot be read");
+            remarks.faults().add(Causes.cannotRead(folder, e));
         }
         Collections.sort(files);
         return files;

@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ final class SettingsText {
         try (InputStream stream = Files.newInputStream(file)) {
             bytes = stream.readNBytes(BYTES_MAX + 1);
         } catch (IOException e) {
-            remarks.faults().add(file + ": the file cannot be read");
+            remarks.faults().add(Causes.cannotRead(file, e));
             return "";
         }
         if (bytes.length > BYTES_MAX) {

@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class StateFolder {
                 variables.put("LEVERET_SECRET", Cookie.secret(text));
             }
         } catch (IOException e) {
-            remarks.faults().add(cookie + ": the file cannot be read. Give it to the user who runs the node");
+            remarks.faults().add(Causes.cannotRead(cookie, e) + ". Make it readable for the user that runs the node");
         }
     }
 

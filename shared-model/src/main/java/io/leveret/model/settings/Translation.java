@@ -72,7 +72,7 @@ final class Translation {
     private void passOver(Setting setting) {
         String similar = catalogue.similar(setting.key());
         if (similar == null) {
-            remarks.withoutEffect(setting, "Leveret has nothing of this kind");
+            remarks.withoutEffect(setting, "Leveret has no such setting");
         } else {
             remarks.warn(setting, "unknown, and without effect; did you mean " + similar + "?");
         }

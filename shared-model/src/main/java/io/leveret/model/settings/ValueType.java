@@ -1,6 +1,7 @@
 package io.leveret.model.settings;
 
 import io.leveret.model.ByteSize;
+import io.leveret.model.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,7 @@ final class ValueType {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
     private static final Pattern DECIMAL = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
     private static final Pattern ADDRESS = Pattern.compile("(.+:)?([0-9]{1,5})");
-    private static final int PORT_MAX = 65_535;
+
     private static final long MILLIS = 1_000;
 
     /** The levels of RabbitMQ's log, and those of this one. */
@@ -90,7 +91,7 @@ final class ValueType {
             return false;
         }
         int port = Integer.parseInt(parts.group(2));
-        return port > 0 && port <= PORT_MAX;
+        return port > 0 && port <= Values.PORT_MAX;
     }
 
     private static String check(boolean isValid, String value, String fault, String converted) {

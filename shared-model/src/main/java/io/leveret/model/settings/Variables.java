@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Causes;
 import io.leveret.model.Plugins;
 import io.leveret.model.settings.ErlangTermReader.NotATermException;
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class Variables {
         try {
             return Files.readString(Path.of(file)).stripTrailing();
         } catch (IOException e) {
-            remarks.faults().add(name + ": " + file + " cannot be read");
+            remarks.faults().add(name + ": " + Causes.cannotRead(file, e));
             return null;
         }
     }

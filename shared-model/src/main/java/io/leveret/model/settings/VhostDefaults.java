@@ -102,7 +102,7 @@ public final class VhostDefaults {
         Matcher parts = Pattern.compile("(.+?)\\.(" + members + ")").matcher(key.substring(kind.length() + 1));
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "unknown. Write " + kind + ".NAME. and one of " + members.replace("|", ", "));
+                    "unknown key. Write " + kind + ".NAME. and one of " + members.replace("|", ", "));
         }
         String member = parts.group(2).replace("classic_queues.", "").replaceFirst("^pattern", VHOSTS);
         named(kind)

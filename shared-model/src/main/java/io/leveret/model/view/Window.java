@@ -16,7 +16,7 @@ public record Window(int ageSeconds, int everySeconds) {
     public Window {
         if (ageSeconds < 1 || everySeconds < 1 || ageSeconds / everySeconds >= SAMPLES_MAX) {
             throw new IllegalArgumentException(
-                    "the age and the interval of samples are whole seconds from 1, for at most 1,000 samples");
+                    "the sample age and interval must be whole seconds, 1 or more, and give at most 1,000 samples");
         }
     }
 
@@ -66,7 +66,7 @@ public record Window(int ageSeconds, int everySeconds) {
             return new Window(Integer.parseInt(age), Integer.parseInt(interval));
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    figures.age() + " and " + figures.interval() + " are whole numbers of seconds", e);
+                    figures.age() + " and " + figures.interval() + " must be whole numbers of seconds", e);
         }
     }
 }

@@ -181,7 +181,9 @@ class RabbitMqSettingsTest {
     @Test
     void whatNeedsAShellIsRefused() throws IOException {
         write("rabbitmq-env.conf", "NODENAME=\"a@$(cat /name)\"\n. /other\nNODE_PORT=${PORT:?unset}\n");
-        assertThatThrownBy(this::read).hasMessageContainingAll("conf:1 no shell", "conf:2 no shell", "conf:3 no shell");
+        assertThatThrownBy(this::read)
+                .hasMessageContainingAll(
+                        "conf:1 unsupported shell", "conf:2 unsupported shell", "conf:3 unsupported shell");
     }
 
     @Test

@@ -214,7 +214,7 @@ class HostileInputIT {
         HttpResponse<String> answer = cluster.http.send(request, HttpResponse.BodyHandlers.ofString());
         assertThat(answer.body())
                 .as("after %.999s, at %s %s %.999s", faults, method, target, body)
-                .doesNotContain("no node answers");
+                .doesNotContain("no node is available");
         boolean isFailedCheck = answer.statusCode() == 503 && answer.body().contains("\"status\":\"failed\"");
         if (answer.statusCode() >= 500 && !isFailedCheck) {
             faults.add("%s %.400s %.700s: %d %.500s"

@@ -116,7 +116,7 @@ enum Fault {
     HANGING_DISK {
         @Override
         void strike(Scene scene) throws Exception {
-            ErrorLines.expect("the disk hangs");
+            ErrorLines.expect("disk is not responding");
             scene.freezeDisk(scene.busiest());
             scene.last(5, 40);
         }

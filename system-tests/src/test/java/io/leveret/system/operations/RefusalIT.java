@@ -32,7 +32,7 @@ class RefusalIT {
                 cluster.runNode(Map.of("LEVERET_DATA", cluster.data(1).toString()));
 
         assertThat(second.code()).isNotZero();
-        assertThat(second.out().lines().filter(line -> line.contains("is in use by another node")))
+        assertThat(second.out().lines().filter(line -> line.contains("is locked by another node")))
                 .hasSize(1);
         assertThat(second.out()).doesNotContain("\tat ");
     }
@@ -46,7 +46,7 @@ class RefusalIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, port for peers", "2, Raft port", "3, control port", "4, AMQP port"})
+    @CsvSource({"0, inter-node port", "2, Raft port", "3, control port", "4, AMQP port"})
     void theErrorNamesAPortInUse(int index, String name) throws Exception {
         List<Integer> ports = FreePorts.choose(5);
         try (ServerSocket taken = new ServerSocket(ports.get(index))) {
@@ -61,8 +61,7 @@ class RefusalIT {
 
             assertThat(refused.code()).isNotZero();
             assertThat(refused.out())
-                    .containsPattern(
-                            "cannot start: the " + name + " \\S*" + taken.getLocalPort() + " cannot be opened");
+                    .containsPattern("cannot start: cannot listen on " + name + " \\S*" + taken.getLocalPort() + ": ");
         }
     }
 

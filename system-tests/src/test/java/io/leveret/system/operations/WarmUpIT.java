@@ -20,7 +20,7 @@ class WarmUpIT {
             assertThat(cluster.folder().resolve("rabbit1.log"))
                     .content()
                     .contains("warming up")
-                    .doesNotContain("has failed")
+                    .doesNotContain("warm-up failed")
                     .containsOnlyOnce("accepts clients");
             assertThat(cluster.get("/api/queues")).isEmpty();
             assertThat(cluster.raw(cluster.controlPort(1), "/actuator/health/liveness"))

@@ -88,7 +88,7 @@ class OperatorFaultsIT {
     private void round(long seed) throws Exception {
         // How a node reports the accident depends on when the kill or the partition comes.
         ErrorLines.expect(
-                "serves another cluster", "the cluster has forgotten this node", "because a disk was set back");
+                "serves another cluster", "the cluster has forgotten this node", "was restored to an earlier state");
         boolean isGood = false;
         try {
             Machines running = formed(formation(seed));

@@ -40,7 +40,7 @@ class ExtensionIT {
         assertThat(CLUSTER.killLeaderOf(QUEUE)).isEqualTo(port);
         assertThatIllegalStateException()
                 .isThrownBy(() -> CLUSTER.rabbitmqctl("status"))
-                .withMessageContaining("no node runs");
+                .withMessageContaining("no node is running");
         CLUSTER.restartKilledNodes();
 
         try (Connection connection = Cluster.connectTo(port)) {
@@ -54,10 +54,10 @@ class ExtensionIT {
         void areNamed() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> CLUSTER.killLeaderOf("none"))
-                    .withMessageContaining("no queue 'none'");
+                    .withMessageContaining("queue 'none' not found");
             assertThatIllegalStateException()
                     .isThrownBy(() -> CLUSTER.withPolicy(".", "{}"))
-                    .withMessageContaining("runs already");
+                    .withMessageContaining("is already running");
             assertThatIllegalStateException()
                     .isThrownBy(() -> CLUSTER.rabbitmqctl("delete_user", "nobody"))
                     .withMessageContaining("nobody");

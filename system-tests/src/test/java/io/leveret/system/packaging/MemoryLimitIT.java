@@ -69,7 +69,7 @@ class MemoryLimitIT {
             long published = publishAll(project);
             project.api("GET", "/api/queues", "");
             consume(project, published);
-            assertThat(project.compose("logs", "--no-color")).doesNotContain("the admin has ended");
+            assertThat(project.compose("logs", "--no-color")).doesNotContain("the admin exited");
             for (String each : services) {
                 String container = project.container(each);
                 assertThat(engine.docker(

@@ -89,7 +89,7 @@ class ScriptsIT {
         shell(
                 "for each in 'set_log_level warning' rotate_logs suspend_listeners resume_listeners; do bin/leveretctl $each; done");
         assertThat(shell("cat $(bin/leveretctl -q log_location)"))
-                .contains("ports for AMQP are closed")
+                .contains("AMQP listeners are suspended")
                 .doesNotContain(" INFO ");
         assertThat(data.resolve("rabbit1/node.log.1")).content().contains("accepts clients");
     }

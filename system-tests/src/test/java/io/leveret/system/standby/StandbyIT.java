@@ -57,7 +57,7 @@ class StandbyIT {
 
     @Test
     void noConfirmedMessageIsLostAndNoFileHasTwoWriters() throws Exception {
-        ErrorLines.expect("has lost its lease", "the disk hangs");
+        ErrorLines.expect("has lost its lease", "disk is not responding");
         try (StandbyPair pair = new StandbyPair()) {
             pair.launch(1);
             await().atMost(PATIENCE).until(() -> pair.isUsable(1));

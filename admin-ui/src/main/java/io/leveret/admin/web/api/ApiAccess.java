@@ -82,7 +82,7 @@ public class ApiAccess implements HandlerInterceptor {
         } catch (IllegalArgumentException notBase64) {
             // The exception below covers this case and a missing colon.
         }
-        throw new ApiProblem(400, "bad_request", "the Authorization header is not a base64 name:password");
+        throw new ApiProblem(400, "bad_request", "invalid Authorization header (expected base64 of name:password)");
     }
 
     private static void checkTags(SignedInUser user, HandlerMethod method) {

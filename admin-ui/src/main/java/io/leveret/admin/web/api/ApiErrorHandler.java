@@ -75,7 +75,7 @@ class ApiErrorHandler {
 
     @ExceptionHandler
     ResponseEntity<Object> wrongParameter(MethodArgumentTypeMismatchException wrong) {
-        return error(400, "bad_request", "'" + wrong.getValue() + "' is no value for " + wrong.getName());
+        return error(400, "bad_request", "invalid value '" + wrong.getValue() + "' for parameter " + wrong.getName());
     }
 
     @ExceptionHandler

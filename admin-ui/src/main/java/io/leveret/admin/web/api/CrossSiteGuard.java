@@ -17,7 +17,8 @@ final class CrossSiteGuard {
 
     static void refuseChange(HttpServletRequest request) {
         if (!READING.contains(request.getMethod()) && isFromOtherSite(request)) {
-            throw new ApiProblem(403, "forbidden", "a web page of another site may not change anything here");
+            throw new ApiProblem(
+                    403, "forbidden", "cross-site request refused: a page of another origin may not make changes");
         }
     }
 

@@ -155,7 +155,7 @@ public final class JsonRequests extends OncePerRequestFilter {
         private void count(int read) throws IOException {
             bytes += read;
             if (bytes > bytesMax) {
-                throw new IOException("the body has more than " + bytesMax + " bytes");
+                throw new IOException("the request body exceeds the limit of " + bytesMax + " bytes");
             }
             if (bytes > BodyMemory.SMALL_BYTES) {
                 reserve.run();

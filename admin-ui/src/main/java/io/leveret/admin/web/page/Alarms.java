@@ -50,7 +50,7 @@ public final class Alarms {
             if (isDiskHanging) {
                 banners.add(
                         new Banner(
-                                "The disk of " + name + " does not answer",
+                                "The disk of " + name + " is not responding",
                                 "The node is suspended, and its queues move to other nodes. It resumes automatically when the disk responds."));
             } else if (isPauseShown && node.isRunning() && node.isPaused()) {
                 banners.add(new Banner(

@@ -41,7 +41,7 @@ class PageErrors {
         }
         return page(
                 503,
-                "No node answers",
+                "No node is available",
                 "Nothing can be shown or changed, because " + unavailable.getMessage()
                         + ". Start the nodes, or check LEVERET_NODES and the secret of the admin.");
     }
@@ -60,7 +60,7 @@ class PageErrors {
         // A node of 0.2.0 lacks these paths, which says nothing about the queue.
         if (refused.path().matches("/control/queues/[^/]+/[^/]+/(tail|moves)")
                 && refused.error().reason().equals("Not Found")) {
-            return page(404, "The node cannot do this", "This requires nodes of release 0.3.0 or later.");
+            return page(404, "The node does not support this", "This requires nodes of release 0.3.0 or later.");
         }
         MissingObject missing = refused.status() == 404 ? MissingObject.at(refused.path()) : null;
         if (missing != null) {

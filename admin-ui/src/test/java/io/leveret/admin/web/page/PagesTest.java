@@ -238,7 +238,7 @@ class PagesTest extends WithoutBrowserTest {
         NODE.on("GET /users", request -> FakeNode.refused(503, "unavailable", "no majority"));
         HttpResponse<String> users = get("/users");
         assertThat(users.statusCode()).isEqualTo(503);
-        assertThat(users.body()).contains("No node answers").contains("no majority");
+        assertThat(users.body()).contains("No node is available").contains("no majority");
     }
 
     private void act(String token, Map<String, String> fields) throws Exception {

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.client;
 
+import io.leveret.model.Causes;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.FrameEncoder;
@@ -80,7 +81,7 @@ public final class ClientChannel implements AutoCloseable {
         if (call(parts.get(parts.size() - 1)) instanceof ReplicationMethod whole) {
             return whole.bytes();
         }
-        throw new ClientException("the other broker has answered with another method");
+        throw new ClientException("unexpected response from the remote broker to a replication request");
     }
 
     /** Sends a request, and waits for its answer. */
@@ -106,7 +107,7 @@ public final class ClientChannel implements AutoCloseable {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof ClientException known ? known : new ClientException(e.toString());
         } catch (TimeoutException e) {
-            throw new ClientException("the other broker gave no answer within " + within.toSeconds() + " seconds");
+            throw new ClientException(Causes.timedOut("request to the remote broker", within));
         } catch (InterruptedException e) {
             Interruption.keep();
             throw new ClientException("this node is stopping");
@@ -193,7 +194,7 @@ public final class ClientChannel implements AutoCloseable {
         ByteArrayOutputStream begun = joined == null ? new ByteArrayOutputStream() : joined;
         joined = null;
         if (begun.size() + part.bytes().length > REPLICATION_BYTES_MAX) {
-            end(new ClientException("a replication answer has more than " + REPLICATION_BYTES_MAX + " bytes"));
+            end(new ClientException("replication response exceeds the limit of " + REPLICATION_BYTES_MAX + " bytes"));
             return;
         }
         begun.writeBytes(part.bytes());

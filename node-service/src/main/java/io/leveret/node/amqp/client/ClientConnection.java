@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.client;
 
+import io.leveret.model.Causes;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -73,15 +74,15 @@ public final class ClientConnection implements AutoCloseable {
                 }
             }
         } catch (UnknownHostException e) {
-            throw new ClientException("the host name has no address");
+            throw new ClientException("cannot resolve the host name");
         } catch (SocketTimeoutException e) {
-            throw new ClientException("no answer within " + settings.connectMillis() + " ms");
+            throw new ClientException(Causes.timedOut("connection", Duration.ofMillis(settings.connectMillis())));
         } catch (EOFException e) {
-            throw new ClientException("the other side has closed the connection during the login");
+            throw new ClientException("the remote broker closed the connection during login");
         } catch (IOException e) {
             throw new ClientException(String.valueOf(e.getMessage()));
         } catch (AmqpException e) {
-            throw new ClientException("the other side does not speak AMQP 0-9-1. Check the port, and amqp or amqps");
+            throw new ClientException("the remote host does not speak AMQP 0-9-1. Check the port, and amqp or amqps");
         }
     }
 
@@ -117,7 +118,7 @@ public final class ClientConnection implements AutoCloseable {
                 return channel;
             }
         }
-        throw new ClientException("the other broker allows no more than " + agreed.channelMax() + " channels");
+        throw new ClientException("the remote broker's channel_max allows only " + agreed.channelMax() + " channels");
     }
 
     private final class Carrier implements ChannelCarrier {
@@ -126,7 +127,7 @@ public final class ClientConnection implements AutoCloseable {
             try {
                 write.to(socket);
             } catch (IOException e) {
-                end("the connection broke: " + e.getMessage());
+                end("connection lost: " + Causes.describe(e));
             }
         }
 
@@ -158,14 +159,14 @@ public final class ClientConnection implements AutoCloseable {
                 long now = clock.nanoTime();
                 heard = hasHeard ? now : heard;
                 if (interval > 0 && now - heard > 2 * interval) {
-                    end("the other broker has sent no heartbeat for " + 2 * agreed.heartbeatSeconds() + " seconds");
+                    end("missed heartbeats from the remote broker for " + 2 * agreed.heartbeatSeconds() + " seconds");
                 } else if (interval > 0 && now - beaten >= interval / 2) {
                     beaten = now;
                     beat();
                 }
             }
         } catch (IOException | AmqpException e) {
-            end("the connection broke: " + e.getMessage());
+            end("connection lost: " + Causes.describe(e));
         }
     }
 
@@ -223,7 +224,7 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     private void broken(Throwable cause) {
-        LOG.error("a connection to another broker failed unexpectedly", cause);
+        LOG.error("unexpected error on a connection to a remote broker", cause);
         end(Containment.reason(cause));
     }
 

@@ -66,7 +66,7 @@ final class FrameSocket {
         if (!decoder.decodeNext(received)) {
             received.discardSomeReadBytes();
             if (received.writeBytes(in, READ_BYTES) < 0) {
-                throw new EOFException("the other side has closed it");
+                throw new EOFException("closed by the remote host");
             }
         }
     }

@@ -74,8 +74,8 @@ final class Handshake implements FrameSink {
         return settings.mechanisms().stream()
                 .filter(offered::contains)
                 .findFirst()
-                .orElseThrow(() -> new ClientException("the other broker offers the mechanisms " + offered + ", not "
-                        + settings.mechanisms() + ". Set auth_mechanism in the URI"));
+                .orElseThrow(() -> new ClientException("the remote broker offers the authentication mechanisms "
+                        + offered + ", not " + settings.mechanisms() + ". Set auth_mechanism in the URI"));
     }
 
     private byte[] response(String mechanism) {
@@ -114,7 +114,7 @@ final class Handshake implements FrameSink {
                     close.replyCode() == ReplyCode.ACCESS_REFUSED.code()
                             || close.replyCode() == ReplyCode.NOT_ALLOWED.code());
         } else if (!kind.isInstance(method)) {
-            throw new ClientException("the other broker answers the login with "
+            throw new ClientException("unexpected method from the remote broker during login: "
                     + method.getClass().getSimpleName());
         }
         return kind.cast(method);
@@ -122,8 +122,8 @@ final class Handshake implements FrameSink {
 
     private String refusedLogin() {
         return settings.mechanisms().contains("EXTERNAL")
-                ? "the other broker has no user for the client certificate"
-                : "the user or the password is wrong";
+                ? "the remote broker has no user for the client certificate"
+                : "wrong user name or password";
     }
 
     @Override

@@ -44,7 +44,7 @@ final class IncomingContent {
             index.index(properties);
             index.checkHeaders();
         } catch (FieldTableException e) {
-            skip(current, "its properties cannot be read: " + e.getMessage());
+            skip(current, "its properties are malformed: " + e.getMessage());
             return;
         }
         boolean isPersistent = index.octet(Property.DELIVERY_MODE) == PERSISTENT;

@@ -62,7 +62,10 @@ public final class AcceptLimit {
         if (isFull != wasFull) {
             listeners.forEach(each -> each.config().setAutoRead(!isFull));
             if (isFull) {
-                LOG.warn("{} clients are connected: no file descriptors are left for more, so new ones wait", sockets);
+                LOG.warn(
+                        "file descriptor limit reached with {} client connections: new"
+                                + " connections must wait. Raise the limit (ulimit -n)",
+                        sockets);
             }
         }
     }

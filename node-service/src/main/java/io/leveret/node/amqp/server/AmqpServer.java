@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.Causes;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.NodeClock;
@@ -105,7 +106,7 @@ public final class AmqpServer implements AutoCloseable {
         if (isWanted && !listeners.isEmpty()) {
             closeListeners();
             isSuspended = true;
-            LOG.warn("the ports for AMQP are closed until resume_listeners");
+            LOG.warn("AMQP listeners are suspended: run resume_listeners to accept connections again");
         } else if (!isWanted && isSuspended) {
             start();
             isSuspended = false;
@@ -142,8 +143,8 @@ public final class AmqpServer implements AutoCloseable {
         if (!binding.isSuccess()) {
             closeListeners();
             // Without the cause, because a node that cannot start prints the innermost message.
-            throw new IllegalStateException("the AMQP port " + address.getPort() + " cannot be opened: "
-                    + binding.cause().getMessage());
+            throw new IllegalStateException(
+                    "cannot listen on AMQP port " + address.getPort() + ": " + Causes.describe(binding.cause()));
         }
         Channel bound = binding.channel();
         listeners.add(bound);

@@ -86,7 +86,11 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         this.budget = new BodyBudget(registry.bodies(), registry.mediumBodies(), executor, reading, window);
         this.pauses = new ReadPauses(reading, executor, clock);
         this.out = new Outbound(
-                socket, executor, reading, this::writable, () -> giveUp("reads nothing of what it is sent"));
+                socket,
+                executor,
+                reading,
+                this::writable,
+                () -> giveUp("is not reading from its socket (send timeout)"));
         this.heartbeats = new HeartbeatTimer(
                 executor,
                 out,
@@ -155,7 +159,10 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
             return true;
         }
         state = ConnectionState.DROPPED;
-        LOG.warn("connection {} opened with {}; refused", endpoints.name(), ProtocolHeader.shown(opening));
+        LOG.warn(
+                "connection {} refused: expected the AMQP 0-9-1 protocol header, got {}",
+                endpoints.name(),
+                ProtocolHeader.shown(opening));
         out.raw(ProtocolHeader.spoken());
         out.flushAndClose();
         return true;
@@ -447,10 +454,10 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     void disconnected() {
         if (isBlocked()) {
             LOG.warn(
-                    "connection {} ended while an alarm blocked it; its publishes since then are dropped",
+                    "connection {} closed while blocked by a resource alarm; what it published while blocked is dropped",
                     endpoints.name());
         } else if (state == ConnectionState.RUNNING) {
-            LOG.warn("connection {} ended by its client without closing it", endpoints.name());
+            LOG.warn("connection {}: client unexpectedly closed TCP connection", endpoints.name());
         }
         state = ConnectionState.GONE;
         timeout.cancel();

@@ -121,7 +121,7 @@ final class ContentAssembler implements BodyBudget.BodyListener {
     public void bodyRefused() {
         refusal.accept(AmqpException.channel(
                         ReplyCode.CONTENT_TOO_LARGE,
-                        "no room for a body of " + announced + " bytes at present, try again later")
+                        "not enough memory for a message body of " + announced + " bytes at present, try again later")
                 .at(BasicMethod.CLASS_ID, 40));
     }
 

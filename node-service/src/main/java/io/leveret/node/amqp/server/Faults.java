@@ -33,7 +33,7 @@ final class Faults {
         } else if (cause instanceof FieldTableException) {
             return AmqpException.connection(ReplyCode.SYNTAX_ERROR, reason);
         }
-        LOG.error("an operation for a client failed unexpectedly", cause);
+        LOG.error("unexpected error in a client operation", cause);
         return AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error");
     }
 

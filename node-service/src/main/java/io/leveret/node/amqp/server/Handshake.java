@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Handshake {
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
 
-    static final String OUT_OF_TURN = "did not keep to the handshake";
+    static final String OUT_OF_TURN = "did not complete the AMQP handshake";
 
     private static final String CLOSE_ON_FAILURE = "authentication_failure_close";
     private static final String EXTERNAL = "EXTERNAL";
@@ -213,7 +213,7 @@ final class Handshake {
         boolean isChannelFine = tuneOk.channelMax() >= 1 && tuneOk.channelMax() <= config.channelMax();
         if (!isFrameFine || !isChannelFine) {
             host.drop("asked for frame_max=" + tuneOk.frameMax() + ", channel_max=" + tuneOk.channelMax()
-                    + ", which was not offered");
+                    + ", which is outside the server's limits");
             return;
         }
         channelMax = tuneOk.channelMax();

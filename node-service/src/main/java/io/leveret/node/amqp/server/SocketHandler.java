@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.Causes;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.runtime.ContainedExecutor;
@@ -114,7 +115,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         } else if (cause instanceof IOException
                 || cause instanceof DecoderException
                 || DirectMemory.isExhausted(cause)) {
-            LOG.info("connection from {} ended: {}", ctx.channel().remoteAddress(), cause.toString());
+            LOG.info("connection from {} ended: {}", ctx.channel().remoteAddress(), Causes.describe(cause));
             ctx.close();
         } else {
             broken(ctx.channel(), cause);
@@ -125,14 +126,14 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     private void broken(Channel socket, Throwable cause) {
         ConnectionHandler open = connection;
         if (open == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {
-            faults.fatal("a client connection could not end", cause);
+            faults.fatal("failed to close a client connection", cause);
             return;
         }
         LOG.error("connection from {} is closed after an unexpected error", socket.remoteAddress(), cause);
         try {
             open.fail(AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error, see the log of the node"));
         } catch (RuntimeException | Error e) {
-            faults.fatal("a client connection could not end", e);
+            faults.fatal("failed to close a client connection", e);
         }
     }
 }

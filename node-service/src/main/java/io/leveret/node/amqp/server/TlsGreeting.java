@@ -58,7 +58,7 @@ final class TlsGreeting extends ChannelInboundHandlerAdapter {
         if (cause instanceof NotSslRecordException) {
             return "the client does not speak TLS";
         } else if (cause instanceof IOException && cause.getMessage() == null) {
-            return "the client left";
+            return "the client closed the connection";
         } else if (cause instanceof SslHandshakeTimeoutException) {
             return cause.getMessage() + ". If this is the Java client with useNio(), see docs/operating/clients.md";
         }

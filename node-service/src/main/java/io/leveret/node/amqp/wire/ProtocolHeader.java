@@ -36,7 +36,7 @@ public final class ProtocolHeader {
     public static String shown(ByteBuf in) {
         int length = Math.min(in.readableBytes(), BYTES);
         if (length > 1 && in.getByte(in.readerIndex()) == TLS_HANDSHAKE && in.getByte(in.readerIndex() + 1) == 3) {
-            return "TLS on a port without TLS";
+            return "a TLS handshake (this port has no TLS)";
         }
         return "the bytes " + ByteBufUtil.hexDump(in, in.readerIndex(), length);
     }

@@ -161,8 +161,7 @@ public final class Federation implements Planner {
                     named.overrides(),
                     new Upstream.Authors(author, isChoosing ? named.authorOfSet() : null, writer));
             if (upstream == null) {
-                throw new BridgeException(
-                        "the upstream is not valid: " + String.join("; ", UpstreamReader.faults(parameter)));
+                throw new BridgeException("invalid upstream: " + String.join("; ", UpstreamReader.faults(parameter)));
             }
             return upstream;
         }
@@ -182,7 +181,7 @@ public final class Federation implements Planner {
                 return entries(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
             } catch (IllegalArgumentException e) {
                 throw new BridgeException("the " + PolicyKeys.FEDERATION_UPSTREAM_PATTERN + " of policy '"
-                        + policy.policy() + "' is not a usable regular expression");
+                        + policy.policy() + "' is an invalid or too complex regular expression");
             }
         }
 

@@ -70,7 +70,7 @@ public final class Migrations implements Planner {
         try {
             return migration.draining().stream().map(BoundedPattern::compile).toList();
         } catch (IllegalArgumentException e) {
-            throw new BridgeException("a pattern of queues to drain is not usable");
+            throw new BridgeException("the pattern of queues to drain is invalid or too complex");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.Causes;
 import io.leveret.model.PercentEncoding;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.HostUri;
@@ -105,9 +106,10 @@ public final class SourceClusterApi {
                 request.disconnect();
             }
         } catch (IOException e) {
-            throw new MigrationException(base + " does not answer: " + e);
+            throw new MigrationException("request to " + base + " failed: " + Causes.describe(e));
         } catch (JacksonException e) {
-            throw new MigrationException(base + path + " does not answer with JSON. Is it the HTTP API of RabbitMQ?");
+            throw new MigrationException(
+                    base + path + " did not return JSON. Check that this is the address of RabbitMQ's HTTP API");
         }
     }
 
@@ -132,13 +134,14 @@ public final class SourceClusterApi {
 
     private void check(String path, int status, byte[] answer) throws MigrationException {
         if (status == UNAUTHORIZED) {
-            throw new MigrationException(base + " refuses user '" + user
-                    + "': the password is wrong, or the user has no tag 'administrator'");
+            throw new MigrationException("HTTP 401 from " + base + " for user '" + user
+                    + "': the password is wrong, or the user lacks the tag 'administrator'");
         } else if (status > OK_MAX) {
             throw new MigrationException(
-                    base + path + " answers " + status + " " + new String(answer, StandardCharsets.UTF_8));
+                    "HTTP " + status + " from " + base + path + ": " + new String(answer, StandardCharsets.UTF_8));
         } else if (answer.length > ANSWER_BYTES_MAX) {
-            throw new MigrationException(base + path + " answers with more than " + (ANSWER_BYTES_MAX >> 20) + " MiB");
+            throw new MigrationException(
+                    "the response from " + base + path + " exceeds the limit of " + (ANSWER_BYTES_MAX >> 20) + " MiB");
         }
     }
 
@@ -172,9 +175,8 @@ public final class SourceClusterApi {
                 return List.copyOf(addresses);
             }
         }
-        throw new MigrationException(
-                base
-                        + " lists no AMQP port, as when its statistics are off. Name the addresses: --amqp amqp://user:password@host");
+        throw new MigrationException(base + " reports no AMQP listener (its statistics may be disabled)."
+                + " Give the URIs with --amqp amqp://user:password@host");
     }
 
     private String address(String scheme, String at, JsonNode port) {

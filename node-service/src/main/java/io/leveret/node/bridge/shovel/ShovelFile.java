@@ -66,10 +66,9 @@ public final class ShovelFile {
         } catch (JacksonException e) {
             // The message of the exception may have a part of the file, with a password.
             throw new InvalidFileException(
-                    file,
-                    "line " + e.getLocation().getLineNr() + " is not valid JSON, or has a key for the second time");
+                    file, "line " + e.getLocation().getLineNr() + " is not valid JSON, or has a duplicate key");
         }
-        throw new InvalidFileException(file, "the file must have a JSON object, with a definition for each shovel");
+        throw new InvalidFileException(file, "the file must contain a JSON object with one definition per shovel");
     }
 
     private static ShovelDefinition shovel(String file, String name, Object definition) throws InvalidFileException {

@@ -48,8 +48,7 @@ public final class Shovels implements Planner {
         into.attempt(new Plans.Subject(task, "shovel", parameter.vhost(), parameter.name()), () -> {
             ShovelDefinition shovel = ShovelReader.read(parameter);
             if (shovel == null) {
-                throw new BridgeException(
-                        "its definition is not valid: " + String.join("; ", ShovelReader.faults(parameter)));
+                throw new BridgeException("invalid definition: " + String.join("; ", ShovelReader.faults(parameter)));
             } else if (!shovel.isPaused()) {
                 into.add(task, shovel);
             }

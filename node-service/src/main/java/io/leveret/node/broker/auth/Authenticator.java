@@ -98,7 +98,7 @@ public final class Authenticator {
                             ? again(user, proof, checked)
                             : CompletableFuture.completedFuture(checked.login));
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new LoginsOverloadedException("too many logins at a time"));
+            return CompletableFuture.failedFuture(new LoginsOverloadedException("too many concurrent logins"));
         }
     }
 

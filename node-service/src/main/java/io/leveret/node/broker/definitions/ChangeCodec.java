@@ -132,7 +132,7 @@ public final class ChangeCodec {
         try {
             return form.read.apply(in);
         } catch (IllegalArgumentException e) {
-            throw new CodecException("a change with an impossible value", e);
+            throw new CodecException("invalid value in a definition change", e);
         }
     }
 

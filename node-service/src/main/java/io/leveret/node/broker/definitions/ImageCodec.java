@@ -75,7 +75,7 @@ public final class ImageCodec {
         try {
             return readFields(in, parameter);
         } catch (IllegalArgumentException e) {
-            throw new CodecException("a definition with an impossible value", e);
+            throw new CodecException("invalid value in a definition", e);
         }
     }
 

@@ -30,7 +30,7 @@ final class Records {
     static Object present(RecordReader in) {
         Object value = FieldValues.read(in);
         if (value == null) {
-            throw new CodecException("no value where one must be");
+            throw new CodecException("a required value is missing");
         }
         return value;
     }

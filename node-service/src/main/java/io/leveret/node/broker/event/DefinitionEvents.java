@@ -36,7 +36,7 @@ public final class DefinitionEvents {
             executor.execute(() -> publish(change));
         } catch (RejectedExecutionException tooMany) {
             if (dropped.getAndIncrement() == 0) {
-                LOG.warn("definition events are dropped: the backlog is full");
+                LOG.warn("dropping definition events for amq.rabbitmq.event: the backlog is full");
             }
         }
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordReader {
     private static final Supplier<ByteBuffer> NO_PIECES = () -> {
-        throw new CodecException("a record ends too early");
+        throw new CodecException("truncated record");
     };
 
     private final Supplier<ByteBuffer> pieces;
@@ -58,12 +58,12 @@ public final class RecordReader {
     public static RecordReader ofSealed(byte[] sealed) {
         int length = sealed.length - Integer.BYTES;
         if (length < 0) {
-            throw new CodecException("too short for its check sum");
+            throw new CodecException("record is too short for its checksum");
         }
         CRC32C crc = new CRC32C();
         crc.update(sealed, 0, length);
         if ((int) crc.getValue() != ByteBuffer.wrap(sealed).getInt(length)) {
-            throw new CodecException("the check sum does not fit");
+            throw new CodecException("checksum mismatch");
         }
         return new RecordReader(sealed, 0, length);
     }
@@ -82,7 +82,7 @@ public final class RecordReader {
     private void require(long count) {
         if (count > end - position) {
             if (count > remaining()) {
-                throw new CodecException("a record ends too early");
+                throw new CodecException("truncated record");
             }
             gather(Math.toIntExact(count));
         }
@@ -117,7 +117,7 @@ public final class RecordReader {
     public boolean getFlag() {
         int value = getByte();
         if (value > 1) {
-            throw new CodecException("a flag is " + value);
+            throw new CodecException("invalid boolean " + value);
         }
         return value == 1;
     }
@@ -167,7 +167,7 @@ public final class RecordReader {
     public int getCount() {
         long value = getVar();
         if (value < 0 || value > Math.min(remaining(), Integer.MAX_VALUE)) {
-            throw new CodecException("a count of " + value + " with " + remaining() + " bytes left");
+            throw new CodecException("invalid count " + value + " with " + remaining() + " bytes left");
         }
         return (int) value;
     }
@@ -175,7 +175,7 @@ public final class RecordReader {
     public int getInt() {
         long value = getVar();
         if (value < 0 || value > Integer.MAX_VALUE) {
-            throw new CodecException("a number of " + value + " is out of range");
+            throw new CodecException("number " + value + " is out of range");
         }
         return (int) value;
     }
@@ -223,7 +223,7 @@ public final class RecordReader {
     /** Reads this number of bytes. */
     public byte[] getRaw(int count) {
         if (count < 0) {
-            throw new CodecException("a length of " + count);
+            throw new CodecException("invalid length " + count);
         }
         int start = skip(count);
         return Arrays.copyOfRange(bytes, start, start + count);
@@ -252,7 +252,7 @@ public final class RecordReader {
     public <E extends Enum<E>> E getConstant(E[] constants) {
         int ordinal = getByte();
         if (ordinal >= constants.length) {
-            throw new CodecException("no constant " + ordinal);
+            throw new CodecException("invalid enum ordinal " + ordinal);
         }
         return constants[ordinal];
     }
@@ -260,7 +260,7 @@ public final class RecordReader {
     /** Checks that everything was read. A longer record comes from an unknown version. */
     public void expectEnd() {
         if (remaining() != 0) {
-            throw new CodecException(remaining() + " bytes too many");
+            throw new CodecException(remaining() + " unexpected trailing bytes");
         }
     }
 }

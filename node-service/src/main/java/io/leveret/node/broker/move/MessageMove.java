@@ -160,7 +160,7 @@ final class MessageMove {
                             if (fault != null) {
                                 Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
                                 if (!(cause instanceof QueueUnavailableException)) {
-                                    LOG.error("a move from queue {} has failed", source.name(), cause);
+                                    LOG.error("moving messages from queue {} failed", source.name(), cause);
                                 }
                                 end(MoveView.FAILED, String.valueOf(cause.getMessage()));
                             }

@@ -58,10 +58,10 @@ public final class MessageMoves {
         List<MessageMove> running =
                 moves.stream().filter(each -> !each.view().hasEnded()).toList();
         if (running.stream().anyMatch(each -> each.isFrom(source.name()))) {
-            throw refusal("messages of queue " + source.name() + " are being moved already");
+            throw refusal("messages of queue " + source.name() + " are already being moved");
         }
         if (running.size() == RUNNING_MAX) {
-            throw refusal(node + " runs " + RUNNING_MAX + " moves already");
+            throw refusal("node " + node + " is at its limit of " + RUNNING_MAX + " concurrent moves");
         }
         if (moves.size() == KNOWN_MAX) {
             moves.stream().filter(each -> each.view().hasEnded()).findFirst().ifPresent(moves::remove);
@@ -79,7 +79,8 @@ public final class MessageMoves {
     }
 
     private static BrokerException refusal(String reason) {
-        return new BrokerException(BrokerException.Kind.RESOURCE_LOCKED, reason + ". Wait for the end, or cancel");
+        return new BrokerException(
+                BrokerException.Kind.RESOURCE_LOCKED, reason + ". Wait for a move to finish, or cancel it");
     }
 
     /** The moves from a queue, the oldest first. */

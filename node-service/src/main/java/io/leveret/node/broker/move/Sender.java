@@ -75,7 +75,7 @@ final class Sender {
                 .thenApplyAsync(
                         figures -> {
                             if (figures == null) {
-                                close(queue, "does not tell how much room it has");
+                                close(queue, "did not report its length");
                             } else {
                                 limited.put(queue, new Filling(settings, figures.ready(), figures.readyBytes()));
                             }

@@ -53,7 +53,7 @@ final class InternalPublisher implements Publisher {
         if (unansweredBytes.addAndGet(bytes) > UNANSWERED_BYTES_MAX) {
             unansweredBytes.addAndGet(-bytes);
             if (dropped.getAndIncrement() == 0) {
-                LOG.warn("messages to {} are dropped: its queues take them too slowly", message.exchange());
+                LOG.warn("dropping messages for exchange {}: its queues cannot keep up", message.exchange());
             }
             return;
         }

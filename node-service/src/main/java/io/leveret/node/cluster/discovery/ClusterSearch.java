@@ -91,14 +91,15 @@ public final class ClusterSearch {
                 .filter(each -> each.members().size() == candidates.size())
                 .forEach(each -> missing.remove(each.node()));
         if (candidates.size() < foundersMin) {
-            return waiting("a new cluster needs " + foundersMin + " nodes, and there are only " + candidates.keySet());
+            return waiting("forming a new cluster needs " + foundersMin + " nodes, but only " + candidates.keySet()
+                    + " were found");
         }
         if (!missing.isEmpty()) {
-            return waiting("a new cluster needs " + missing + ", too");
+            return waiting("forming a new cluster also needs " + missing);
         }
         return candidates.firstKey().equals(self)
                 ? Optional.of(new Roster(idIfFounder, greeting.members()))
-                : waiting(candidates.firstKey() + " is about to found the cluster");
+                : waiting(candidates.firstKey() + " is about to form the cluster");
     }
 
     private Optional<Roster> waiting(String why) {

@@ -44,7 +44,7 @@ public final class RosterFile {
             return new AtomicFile(path).read().map(RosterFile::decode);
         } catch (IllegalArgumentException e) {
             StoredFormat.refuseIfUnknown(path, e);
-            throw new IOException("the file " + path + " is damaged (" + e.getMessage()
+            throw new IOException("the file " + path + " is corrupt (" + e.getMessage()
                     + "). Copy it from another node of the cluster");
         }
     }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.discovery;
 
+import io.leveret.model.Causes;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -57,7 +58,7 @@ public final class RosterKeeper implements AutoCloseable {
             try {
                 file.write(roster);
             } catch (IOException e) {
-                LOG.warn("the list of members cannot be stored yet: {}", e.toString());
+                LOG.warn("cannot save the member list, will retry: {}", Causes.describe(e));
                 return RETRY_NANOS;
             }
             stored = roster;

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.features;
 
+import io.leveret.model.Causes;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -84,7 +85,7 @@ public final class FeatureKeeper implements AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            LOG.warn("the feature flags cannot be stored yet: {}", e.toString());
+            LOG.warn("cannot save the feature flags, will retry: {}", Causes.describe(e));
             return false;
         }
     }

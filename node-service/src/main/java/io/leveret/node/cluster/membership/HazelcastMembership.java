@@ -57,8 +57,8 @@ public final class HazelcastMembership implements Membership, Closeable {
      * @param faults notified when the address cannot be bound
      */
     public void start(FaultHandler faults) {
-        try (BlockingThread thread =
-                new BlockingThread("membership", fault -> faults.fatal("membership cannot start", fault))) {
+        try (BlockingThread thread = new BlockingThread(
+                "membership", fault -> faults.fatal("Hazelcast membership failed to start", fault))) {
             thread.execute(this::keepRunning);
         }
     }

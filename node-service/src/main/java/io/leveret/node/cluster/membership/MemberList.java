@@ -58,7 +58,7 @@ final class MemberList {
             LOG.info("membership: node {} is reachable", each.node());
             if (each.tickSeconds() != tickSeconds) {
                 LOG.warn(
-                        "node {} has net_ticktime {} and this node {}: they should be equal",
+                        "net_ticktime mismatch: node {} has {}, this node has {}. Set the same value on all nodes",
                         each.node(),
                         each.tickSeconds(),
                         tickSeconds);

@@ -164,7 +164,7 @@ public final class CommandCodec {
             in.expectEnd();
             return proposal;
         } catch (IllegalArgumentException e) {
-            throw new CodecException("a command with an impossible value", e);
+            throw new CodecException("invalid value in a metadata command", e);
         }
     }
 

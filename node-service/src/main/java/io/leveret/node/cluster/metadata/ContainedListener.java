@@ -33,7 +33,7 @@ public final class ContainedListener implements MetadataListener {
         Throwable fault = Containment.faultOf(() -> listener.changed(delta, image));
         if (fault != null && !isBehind) {
             LOG.error(
-                    "a part of this node cannot follow metadata change {}, and reloads the metadata",
+                    "a component of this node failed to apply metadata change {}, and reloads the metadata",
                     image.index(),
                     fault);
         }

@@ -84,7 +84,7 @@ public record ForceBootReport(List<Line> lines) {
             }
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(folder.resolve(FILE), e);
-            throw new IOException(folder.resolve(FILE) + " is damaged. Delete it: it is only a report", e);
+            throw new IOException(folder.resolve(FILE) + " is corrupt. Delete it: it is only a report", e);
         }
         return new ForceBootReport(List.copyOf(lines));
     }

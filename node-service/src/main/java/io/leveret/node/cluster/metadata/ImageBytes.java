@@ -106,7 +106,7 @@ public final class ImageBytes {
             in.expectEnd();
             return image;
         } catch (IllegalArgumentException e) {
-            throw new CodecException("an image with an impossible value", e);
+            throw new CodecException("invalid value in a metadata image", e);
         }
     }
 

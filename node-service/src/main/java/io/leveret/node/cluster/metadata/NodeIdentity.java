@@ -82,7 +82,7 @@ public final class NodeIdentity {
             return identity;
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(file, e);
-            throw new IOException("the identity file of this node is damaged", e);
+            throw new IOException("the identity file in this node's data directory is corrupt", e);
         }
     }
 

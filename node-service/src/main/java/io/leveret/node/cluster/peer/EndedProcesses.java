@@ -37,7 +37,7 @@ final class EndedProcesses implements PeerListener {
         }
         if (result == PeerClient.Knock.REFUSED) {
             services.listeners().forEach(each -> each.processEnded(link));
-            link.close("its process has ended");
+            link.close("the peer's process has exited");
         } else if (result == PeerClient.Knock.ANSWERED && attempts > 1) {
             link.executor().schedule(() -> knock(link, attempts - 1), PAUSE_NANOS);
         }

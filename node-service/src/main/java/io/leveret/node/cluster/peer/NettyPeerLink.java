@@ -162,7 +162,7 @@ final class NettyPeerLink implements PeerLink {
         @Override
         public void closed() {
             if (isCurrent()) {
-                interrupt("the connection broke");
+                interrupt("connection lost");
             }
         }
     }
@@ -214,7 +214,7 @@ final class NettyPeerLink implements PeerLink {
         unreportedBytes = 0;
         unreportedFrames = 0;
         if (!sent.received(its.received())) {
-            close("it has received " + its.received() + " bytes, which cannot be");
+            close("protocol error: the peer acknowledged " + its.received() + " bytes, an invalid count");
             return false;
         }
         LOG.info("link {} to {} resumed", number(), peer);
@@ -298,7 +298,7 @@ final class NettyPeerLink implements PeerLink {
         }
         int stillBlocked = connection == null ? CreditQueues.ALL : waiting.send(each -> write(sent.keep(each.bytes())));
         if (waiting.isOver(limits.waitingBytesMax())) {
-            close("it handles frames too slowly: " + waiting.waitingBytes() + " bytes wait");
+            close("the peer is too slow: " + waiting.waitingBytes() + " bytes are waiting to be sent");
             return;
         }
         int freed = blocked & ~stillBlocked;
@@ -343,7 +343,7 @@ final class NettyPeerLink implements PeerLink {
         }
         PeerService handler = services.find(service);
         if (classByte >= PeerClass.COUNT || handler == null) {
-            close("it sent a frame of class " + classByte + " for service " + service + ", which is not known here");
+            close("protocol error: unknown frame class " + classByte + " or service " + service);
             return;
         }
         PeerClass trafficClass = CLASSES[classByte];
@@ -351,8 +351,8 @@ final class NettyPeerLink implements PeerLink {
         try {
             handler.received(this, trafficClass, payload);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            LOG.warn("service {} cannot read a frame of {}", service, peer, e);
-            close("it sent a frame that service " + service + " cannot read");
+            LOG.warn("link service {} cannot decode a frame from {}", service, peer, e);
+            close("protocol error: malformed frame for service " + service);
             return;
         }
         if (!handler.releasesItself()) {
@@ -382,16 +382,16 @@ final class NettyPeerLink implements PeerLink {
             if (waiting.release(payload.get(), payload.getLong())) {
                 pump();
             } else {
-                close("it gave back more credit than was in use");
+                close("protocol error: the peer returned more credit than was in use");
             }
         } else if (type == PeerFrame.RECEIVED && payload.remaining() == 8) {
             if (!sent.received(payload.getLong())) {
-                close("it received what was not sent");
+                close("protocol error: the peer acknowledged data that was not sent");
             }
         } else if (type == PeerFrame.END) {
-            end("the other node has ended it");
+            end("closed by the peer");
         } else if (type != PeerFrame.PING) {
-            close("it sent control frame " + type);
+            close("protocol error: unknown control frame " + type);
         }
     }
 
@@ -437,7 +437,7 @@ final class NettyPeerLink implements PeerLink {
         silentTicks = heardReads == heardAtTick ? silentTicks + 1 : 0;
         heardAtTick = heardReads;
         if (silentTicks >= SILENT_TICKS_MAX) {
-            interrupt("it was silent for " + limits.silenceMillisMax() / 2 + " ms");
+            interrupt("no data from the peer for " + limits.silenceMillisMax() / 2 + " ms");
         } else if (unreportedFrames > 0) {
             report();
         } else if (!hasWrittenSinceTick) {

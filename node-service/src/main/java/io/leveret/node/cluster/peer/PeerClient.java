@@ -147,13 +147,13 @@ final class PeerClient {
             lookUps.execute(() -> {
                 InetSocketAddress found = new InetSocketAddress(named.getHostString(), named.getPort());
                 if (found.isUnresolved()) {
-                    otherwise.accept("the name " + named.getHostString() + " has no address");
+                    otherwise.accept("cannot resolve host " + named.getHostString());
                 } else {
                     then.accept(found);
                 }
             });
         } catch (RejectedExecutionException e) {
-            otherwise.accept("too many names are being looked up");
+            otherwise.accept("too many pending DNS lookups");
         }
     }
 
@@ -208,7 +208,7 @@ final class PeerClient {
             connected.pipeline().addLast(made, PeerErrors.INSTANCE);
             deadline = links.executorOf(connected)
                     .schedule(
-                            () -> handshake.broken("the handshake takes too long"),
+                            () -> handshake.broken("handshake timed out"),
                             TimeUnit.SECONDS.toNanos(PeerHandshake.SECONDS_MAX));
             connected.config().setAutoRead(true);
         }
@@ -304,7 +304,7 @@ final class PeerClient {
             if (isForgotten || isClosed) {
                 return;
             }
-            LOG.debug("calling {} again in {} ms: {}", name, backOffMillis, reason);
+            LOG.debug("reconnecting to {} in {} ms: {}", name, backOffMillis, reason);
             long jitter = links.randomness().below(backOffMillis / 2 + 1);
             retry = executor.schedule(this::call, TimeUnit.MILLISECONDS.toNanos(backOffMillis + jitter));
             backOffMillis = Math.min(2 * backOffMillis, BACK_OFF_MILLIS_MAX);
@@ -312,7 +312,7 @@ final class PeerClient {
 
         private void connected(Channel channel) {
             backOffMillis = BACK_OFF_MILLIS_MIN;
-            channel.closeFuture().addListener(closed -> executor.run(() -> again("the connection ended")));
+            channel.closeFuture().addListener(closed -> executor.run(() -> again("connection closed")));
         }
 
         private final class Attempt implements CallOutcome {

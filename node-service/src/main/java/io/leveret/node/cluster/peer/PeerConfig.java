@@ -26,7 +26,7 @@ public record PeerConfig(
             throw new IllegalArgumentException("the cluster secret must not be empty");
         }
         if (silenceMillisMax < 100) {
-            throw new IllegalArgumentException("the tolerated silence of a peer is too short: " + silenceMillisMax);
+            throw new IllegalArgumentException("the peer timeout is too short: " + silenceMillisMax);
         }
     }
 

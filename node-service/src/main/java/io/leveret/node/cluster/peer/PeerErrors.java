@@ -22,7 +22,9 @@ final class PeerErrors extends ChannelInboundHandlerAdapter {
             LOG.debug("connection with {} failed", context.channel().remoteAddress(), cause);
         } else {
             LOG.error(
-                    "connection with {} closed after a fault", context.channel().remoteAddress(), cause);
+                    "connection with {} closed after an unexpected error",
+                    context.channel().remoteAddress(),
+                    cause);
         }
         context.close();
     }

@@ -81,7 +81,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
             if (frames.length - at >= size) {
                 int length = view.getInt(at);
                 if (length < PeerFrame.ADDRESS_BYTES || length > lengthMax) {
-                    fail("a frame claims a length of " + length + " bytes");
+                    fail("invalid frame length " + length);
                     return;
                 }
                 size = PeerFrame.HEADER_BYTES + length;
@@ -105,7 +105,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
                     frames[from + 1] & 0xff,
                     view.slice(from + PeerFrame.ADDRESS_BYTES, length - PeerFrame.ADDRESS_BYTES));
         } else {
-            fail("a frame's checksum is wrong");
+            fail("frame checksum mismatch");
         }
     }
 

@@ -133,7 +133,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
 
     private void onHello(ByteBuffer in) {
         if (in.getInt() != MAGIC) {
-            broken("the other side does not use the link format");
+            broken("the remote host does not speak the inter-node protocol");
             return;
         }
         int version = in.getShort();
@@ -153,7 +153,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         } else if (!called.isEmpty() && !called.equals(self)) {
             refuse(PeerRefusal.WRONG_NAME);
         } else if (!isProbe && caller.compareTo(self) > 0) {
-            broken("the pair's other node makes the connection");
+            broken("wrong direction: this node opens the connection to that peer");
         } else {
             PeerProof exchange = new PeerProof(VERSION, callerNonce, nonce, caller, self);
             proof = exchange;

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.peer;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.Randomness;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class PeerLinks {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
     private static final int LOGGED_MAX = 1_000;
-    private static final String REPLACED = "a new connection takes its place";
+    private static final String REPLACED = "replaced by a new connection";
 
     private final PeerConfig config;
     private final EventLoops loops;
@@ -75,7 +76,7 @@ final class PeerLinks {
     /** Closes all links, and each that is made from now on. */
     void close() {
         isClosed = true;
-        links.values().forEach(each -> each.close("this node stops"));
+        links.values().forEach(each -> each.close("this node is stopping"));
     }
 
     /** The loops for the next connection to a peer. A link stays on its loop. @param peer empty for a probe */
@@ -155,17 +156,17 @@ final class PeerLinks {
             start.run();
         } else {
             older.whenEnded(() -> link.executor().run(start));
-            older.close("the other node has begun a new link");
+            older.close("the peer opened a new link");
         }
         if (isClosed) {
-            link.close("this node stops");
+            link.close("this node is stopping");
         }
     }
 
     /** Logs the failure, but only the first one until a link to the peer is up again. */
     void tlsFailed(String peer, Throwable cause) {
         if (loggedTlsFailures.add(peer)) {
-            LOG.warn("no link to {}: TLS: {}", peer, cause.toString());
+            LOG.warn("cannot connect to node {}: TLS handshake failed: {}", peer, Causes.describe(cause));
         }
     }
 
@@ -175,7 +176,7 @@ final class PeerLinks {
             loggedRefusals.clear();
         }
         if (loggedRefusals.put(peer, reason) != reason) {
-            LOG.warn("no link to {}: {}", peer, reason.text());
+            LOG.warn("cannot connect to node {}: {}", peer, reason.text());
         }
         services.listeners().forEach(each -> each.refused(peer, reason));
     }

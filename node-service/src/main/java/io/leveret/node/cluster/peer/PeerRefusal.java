@@ -3,8 +3,8 @@ package io.leveret.node.cluster.peer;
 /** Why a node refuses a connection with another node. */
 public enum PeerRefusal {
     WRONG_SECRET("it belongs to another cluster, or its cluster secret is different"),
-    WRONG_VERSION("it uses another version of the link format"),
-    WRONG_NAME("it is not the node that was called"),
+    WRONG_VERSION("it uses an incompatible version of the inter-node protocol"),
+    WRONG_NAME("a node with another name is listening at its address"),
     SAME_NAME("it has the same node name");
 
     private final String text;

@@ -1,11 +1,13 @@
 package io.leveret.node.cluster.peer;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +67,9 @@ public final class PeerRequests implements PeerService, PeerListener {
                 return;
             }
             long number = ++lastNumber;
-            Cancellable timeout = executor.schedule(() -> end(number, "no answer in time"), timeoutNanos);
+            Cancellable timeout = executor.schedule(
+                    () -> end(number, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
+                    timeoutNanos);
             pending.put(number, new Pending(link, answer, timeout));
             send(link, QUESTION, number, question);
         });
@@ -92,7 +96,7 @@ public final class PeerRequests implements PeerService, PeerListener {
         try {
             asked = handler.handle(link.peer(), question);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            link.close("it sent a question that cannot be read: " + e.getMessage());
+            link.close("protocol error: malformed request: " + Causes.describe(e));
             return;
         }
         asked.whenComplete((answer, failure) -> executor.run(() -> {
@@ -111,7 +115,7 @@ public final class PeerRequests implements PeerService, PeerListener {
                 .filter(entry -> entry.getValue().link().equals(link))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(number -> end(number, "the link to " + link.peer() + " ended")));
+                .forEach(number -> end(number, "the link to " + link.peer() + " was closed")));
     }
 
     private void end(long number, String reason) {

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.peer;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.EventLoops;
@@ -46,8 +47,8 @@ final class PeerServer {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new UncheckedIOException(new IOException("the port for peers " + address + " cannot be opened: "
-                    + bound.cause().getMessage()));
+            throw new UncheckedIOException(new IOException(
+                    "cannot listen on inter-node port " + address + ": " + Causes.describe(bound.cause())));
         }
         listening = bound.channel();
         return ((InetSocketAddress) listening.localAddress()).getPort();
@@ -73,7 +74,7 @@ final class PeerServer {
             channel.pipeline().addLast(decoder, PeerErrors.INSTANCE);
             deadline = links.executorOf(channel)
                     .schedule(
-                            () -> handshake.broken("the handshake takes too long"),
+                            () -> handshake.broken("handshake timed out"),
                             TimeUnit.SECONDS.toNanos(PeerHandshake.SECONDS_MAX));
         }
 

@@ -309,10 +309,10 @@ public final class PlacementController implements AutoCloseable {
             failures.remove(queue);
             return;
         }
-        String reason = "its mirrors stay as they are, because planning them on " + store.localNode() + " failed with "
+        String reason = "its mirrors are unchanged, because placement on " + store.localNode() + " failed with "
                 + Containment.reason(fault);
         if (!reason.equals(failures.put(queue, reason))) {
-            LOG.error("the placement of queue {} cannot be planned", queue, fault);
+            LOG.error("cannot plan the replica placement of queue {}", queue, fault);
         }
     }
 
@@ -477,7 +477,7 @@ public final class PlacementController implements AutoCloseable {
                         reporting.remove(down.node());
                         return;
                     }
-                    LOG.warn("node {} (boot {}) is gone: it is recorded as down", down.node(), down.boot());
+                    LOG.warn("node {} (boot {}) is unreachable: marking it as down", down.node(), down.boot());
                     store.propose(down)
                             .whenComplete((outcome, unknown) -> executor.execute(() -> {
                                 reporting.remove(down.node());

@@ -42,7 +42,7 @@ public record Progress(ProgressMark own, Map<NodeName, ProgressMark> peers, List
                     .orElse(NONE);
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(file(data), e);
-            LOG.warn("the file progress in {} cannot be read: {}", MetadataFolder.in(data), e.getMessage());
+            LOG.warn("ignoring the corrupt file 'progress' in {}: {}", MetadataFolder.in(data), e.getMessage());
             return NONE;
         }
     }

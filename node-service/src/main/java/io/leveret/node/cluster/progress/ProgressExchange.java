@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.progress;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
@@ -272,7 +273,9 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             store.suspend(isDisputed);
             if (isDisputed) {
                 LOG.error(
-                        "the metadata of {} contradicts this node's, because a disk was set back. This node serves only with a majority that agrees with it: see docs/operating/recovery.md",
+                        "the metadata of {} contradicts this node's, because a data directory was"
+                                + " restored to an earlier state. This node serves only with a majority that"
+                                + " agrees with it: see docs/operating/recovery.md",
                         comparison.contradicting());
             }
         }
@@ -325,7 +328,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         try {
             save();
         } catch (IOException e) {
-            LOG.warn("the progress of this node and its peers cannot be stored yet: {}", e.toString());
+            LOG.warn("cannot save the progress of this node and its peers, will retry: {}", Causes.describe(e));
         }
     }
 

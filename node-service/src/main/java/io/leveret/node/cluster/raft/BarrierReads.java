@@ -105,7 +105,8 @@ final class BarrierReads {
         }
         waiter.answer()
                 .completeExceptionally(
-                        new DefinitionsUnavailableException("no majority answered in time; the cluster may be split"));
+                        new DefinitionsUnavailableException(
+                                "timed out waiting for a majority of the nodes; check for nodes that are down, or a network partition"));
         return true;
     }
 

@@ -37,8 +37,8 @@ public final class BootCheck {
         identity.raisedAbove(known.boot());
         throw new BootTooLowException(
                 isReturn
-                        ? settings.node()
-                                + " has run since this data directory was last used: it was unmounted, or is an old copy"
+                        ? settings.node() + " has a stale data directory: the node has run without it since."
+                                + " The volume was unmounted, or restored from an old copy"
                         : "this node has a new data directory and its clock is behind, so its boot number was too low");
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.raft;
 
+import io.leveret.model.Causes;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -92,9 +93,9 @@ final class Candidacy {
                             .build())
                     .getServerReply()
                     .getSuccess();
-            LOG.info("the Raft leader {} has ended; this node stands for election: {}", leader, isAccepted);
+            LOG.info("the Raft leader {} has stopped; this node starts an election (accepted: {})", leader, isAccepted);
         } catch (IOException e) {
-            LOG.info("this node cannot stand for election yet: {}", e.toString());
+            LOG.info("cannot start a Raft election yet: {}", Causes.describe(e));
         }
     }
 }

@@ -34,17 +34,18 @@ final class DamagedMetadata {
             return;
         }
         if (settings.voters().size() == 1) {
-            throw new IOException("the metadata of this node is damaged, and no other node has it: " + damage
-                    + ". Restore the folder " + settings.folder() + " from a copy. Without it all definitions are lost,"
-                    + " and the messages of all queues with them");
+            throw new IOException("the metadata of this node is corrupt, and no other node has it: " + damage
+                    + ". Restore the directory " + settings.folder()
+                    + " from a backup. Without it all definitions are lost, and the messages of all queues with them");
         }
         Path aside = settings.folder().resolveSibling("metadata-damaged-" + boot);
         GroupFormation.lost(settings);
         Files.move(group, aside, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.fsyncFolder(settings.folder());
         LOG.error(
-                "the metadata of this node is damaged: {}. It is set aside as {}, and this node takes the metadata from"
-                        + " the others as soon as a majority of them runs",
+                "the metadata of this node is corrupt: {}. It was moved to {}."
+                        + " This node will fetch the metadata from the other nodes once a majority of them is"
+                        + " running",
                 damage,
                 aside);
     }

@@ -58,7 +58,8 @@ public final class ForceBoot {
         new Rejoin(settings).undo();
         int generation = GenerationFile.read(settings.folder());
         if (!FileTree.exists(configuration(GroupFormation.groupFolder(settings, generation)))) {
-            throw new IOException("this node has no metadata to continue with");
+            throw new IOException(
+                    "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");
         }
         Set<NodeName> all = new TreeSet<>(forgotten);
         ordered(settings.folder()).ifPresent(all::addAll);
@@ -137,7 +138,7 @@ public final class ForceBoot {
             return ImageBytes.decode(Files.readAllBytes(file));
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(file, e);
-            throw new IOException(file + " is damaged. Delete it", e);
+            throw new IOException(file + " is corrupt. Delete it", e);
         }
     }
 
@@ -149,7 +150,7 @@ public final class ForceBoot {
         if (generation == 0 || FileTree.exists(next) || !FileTree.exists(configuration(former))) {
             return;
         }
-        LOG.warn("this node continues alone in generation {}", generation);
+        LOG.warn("force_boot: this node continues alone, in cluster generation {}", generation);
         voteAlone(settings, former);
         Files.move(former, next, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.fsyncFolder(settings.folder());

@@ -106,9 +106,9 @@ public final class FormatOneMetadata {
     }
 
     private static IOException damaged(Path folder, CodecException fault) {
-        return new IOException(folder + " is damaged (" + fault.getMessage() + "). Restore it from a copy. Or, if a"
-                + " majority of the cluster runs without this node, move that folder away: the node then takes the"
-                + " metadata from the others");
+        return new IOException(folder + " is corrupt (" + fault.getMessage()
+                + "). Restore it from a backup. Or, if a majority of the cluster runs without this node, move"
+                + " that directory away: the node then fetches the metadata from the others");
     }
 
     private static void convertGroup(Path source, Path target) throws IOException {

@@ -20,7 +20,7 @@ final class GenerationFile {
         try {
             return Integer.parseInt(new String(content.get(), StandardCharsets.US_ASCII).strip());
         } catch (NumberFormatException e) {
-            throw new IOException("the generation file in " + folder + " is damaged", e);
+            throw new IOException("the generation file in " + folder + " is corrupt", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.raft;
 
+import io.leveret.model.Causes;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
@@ -136,7 +137,7 @@ final class GroupFormation {
                 rejoin();
             }
         } catch (IOException e) {
-            LOG.info("not yet a member of the metadata group: {}", e.toString());
+            LOG.info("cannot join the Raft group yet, will retry: {}", Causes.describe(e));
         }
         return isBegun && isComplete;
     }
@@ -176,8 +177,8 @@ final class GroupFormation {
             beginEmpty();
         } else if (!isUnknown && isLost(settings.folder())) {
             throw new IOException(
-                    "the metadata of this node was damaged, and no other node has any. Restore the folder "
-                            + settings.folder() + " of one node from a copy");
+                    "the metadata of this node was corrupt, and no other node has any. Restore the directory "
+                            + settings.folder() + " of one node from a backup");
         } else if (!isUnknown && !isNoted(settings.folder(), JOINING)) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
             begin(WITH_VOTERS, true);
@@ -225,7 +226,8 @@ final class GroupFormation {
         }
         if (voters.has(raft.self())) {
             LOG.warn(
-                    "the cluster knows {}, and this node has no metadata: it takes that member's place, and gets the metadata from the others",
+                    "{} is a cluster member, but has no metadata: it rejoins, and"
+                            + " fetches the metadata from the other nodes",
                     raft.self());
             raft.peers().vote(voters.leader(), voters.current(), voters.without(raft.self()));
         }
@@ -290,7 +292,7 @@ final class GroupFormation {
                 isRecorded = true;
             }
         } catch (IOException e) {
-            LOG.warn("cannot note yet that this node has joined: {}", e.toString());
+            LOG.warn("cannot save that this node has joined, will retry: {}", Causes.describe(e));
         }
     }
 
@@ -306,24 +308,24 @@ final class GroupFormation {
             return false;
         }
         if (voters.hasElsewhere(raft.selfPeer())) {
-            joinAgain("the cluster knows another address of it");
+            joinAgain("its address has changed");
         } else if (!voters.has(raft.self())) {
             if (isRecorded) {
                 return true;
             }
-            joinAgain("it was silent for too long while it joined");
+            joinAgain("it was unreachable for too long while joining");
         }
         return false;
     }
 
     private void joinAgain(String why) {
-        LOG.warn("this node joins again with its data, because {}", why);
+        LOG.warn("this node rejoins the Raft group with its data, because {}", why);
         try {
             rejoining(settings.folder());
             isRecorded = false;
             isComplete = false;
         } catch (IOException e) {
-            LOG.warn("cannot join again yet: {}", e.toString());
+            LOG.warn("cannot rejoin the Raft group yet, will retry: {}", Causes.describe(e));
         }
     }
 
@@ -336,7 +338,7 @@ final class GroupFormation {
             }
             return voters != null;
         } catch (IOException e) {
-            LOG.info("still a member of the metadata group: {}", e.toString());
+            LOG.info("cannot leave the Raft group yet: {}", Causes.describe(e));
             return false;
         }
     }
@@ -393,7 +395,8 @@ final class GroupFormation {
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).contains(RaftGuard.REFUSAL) && foreign.add(peer)) {
                 LOG.warn(
-                        "{} belongs to another cluster than this node, or has another secret. Reset the one that is in the wrong cluster, and let it join",
+                        "{} belongs to another cluster than this node, or has a different cluster secret."
+                                + " Reset the one that is in the wrong cluster, and let it join",
                         peer);
             }
             return null;

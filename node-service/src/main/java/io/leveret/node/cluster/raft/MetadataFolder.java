@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.raft;
 
+import io.leveret.model.Causes;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.CommandCodec;
 import io.leveret.node.cluster.metadata.ImageBytes;
@@ -83,7 +84,7 @@ public final class MetadataFolder {
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown("the Raft log in " + group, e);
         } catch (IOException e) {
-            LOG.debug("a part of the Raft log is damaged, so its version is not known: {}", e.toString());
+            LOG.debug("a part of the Raft log is corrupt, so its version is not known: {}", Causes.describe(e));
         }
     }
 

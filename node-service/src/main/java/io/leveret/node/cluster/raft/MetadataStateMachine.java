@@ -140,7 +140,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             image = ImageBytes.decode(Files.readAllBytes(path));
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(path, e);
-            throw new IOException("the metadata snapshot " + path + " is damaged", e);
+            throw new IOException("the metadata snapshot " + path + " is corrupt", e);
         }
 
         setLastAppliedTermIndex(snapshot.getTermIndex());
@@ -154,7 +154,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         String[] files = folder.list((parent, name) ->
                 SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
         if (files == null || files.length > 0) {
-            throw new IOException("the metadata snapshots in " + folder + " cannot be read");
+            throw new IOException("cannot read the metadata snapshots in " + folder);
         }
     }
 
@@ -164,7 +164,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         try {
             RaftFsyncs.received(Objects.requireNonNull(folders));
         } catch (IOException e) {
-            faults.fatal("the metadata snapshot from the leader cannot be fsynced", e);
+            faults.fatal("cannot fsync the metadata snapshot from the Raft leader", e);
             throw new UncheckedIOException(e);
         }
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
@@ -236,7 +236,11 @@ final class MetadataStateMachine extends BaseStateMachine {
             image = applied.image();
             if (applied.fault() != null) {
                 String kind = each.command().getClass().getSimpleName();
-                LOG.error("all nodes refuse a command ({}) of metadata log entry {}", kind, at, applied.fault());
+                LOG.error(
+                        "metadata command {} in log entry {} failed with an internal error, and has no effect on any node",
+                        kind,
+                        at,
+                        applied.fault());
             }
             answers.add(applier.applied(each.op(), applied.outcome(), applied.delta(), applied.image()));
         }
@@ -262,7 +266,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         // A normal stop interrupts the writer, which closes its file.
         if (!Interruption.isShownBy(cause) && getLifeCycleState() == LifeCycle.State.RUNNING) {
-            faults.fatal("the metadata log cannot be written", cause);
+            faults.fatal("cannot write the metadata (Raft) log", cause);
         }
     }
 

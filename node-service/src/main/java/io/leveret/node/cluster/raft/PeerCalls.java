@@ -76,7 +76,7 @@ final class PeerCalls implements AutoCloseable {
         if (reply instanceof GroupInfoReply answer && reply.getException() == null) {
             return answer;
         }
-        throw new IOException("no answer about the group", reply.getException());
+        throw new IOException("request to " + peer + " for the Raft group's state failed", reply.getException());
     }
 
     private List<RaftGroupId> groups(RaftPeerId peer) throws IOException {
@@ -104,14 +104,14 @@ final class PeerCalls implements AutoCloseable {
             reply = call(change(leader, current, next));
         } catch (IOException e) {
             if (isStuckLeader(e)) {
-                LOG.warn("the Raft leader {} accepts no change of voters, so it is asked to step down", leader);
+                LOG.warn("the Raft leader {} rejects membership changes, so it is asked to step down", leader);
                 call(new TransferLeadershipRequest(
                         client, leader, group.get(), calls.incrementAndGet(), null, STEP_DOWN_MILLIS_MAX));
             }
             throw e;
         }
         if (!reply.isSuccess()) {
-            throw new IOException("the voters were not changed", reply.getException());
+            throw new IOException("the Raft membership change failed", reply.getException());
         }
     }
 
@@ -140,7 +140,12 @@ final class PeerCalls implements AutoCloseable {
             return CompletableFuture.supplyAsync(() -> send(request), waiting).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
             closeCalls(request.getServerId(), e);
-            throw new IOException("no answer from " + request.getServerId() + ": " + e.getMessage(), e);
+            throw new IOException(
+                    "Raft request to " + request.getServerId() + " failed: "
+                            + (e instanceof TimeoutException
+                                    ? "timed out after " + CALL_SECONDS_MAX + " s"
+                                    : e.getMessage()),
+                    e);
         } catch (InterruptedException e) {
             InterruptedIOException interrupted = new InterruptedIOException("interrupted");
             interrupted.initCause(e);

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.raft;
 
+import io.leveret.model.Causes;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.Interruption;
 import java.io.IOException;
@@ -177,7 +178,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(address);
         } catch (IOException e) {
-            throw new IllegalStateException("the Raft port " + address + " cannot be opened: " + e.getMessage());
+            throw new IllegalStateException("cannot listen on Raft port " + address + ": " + Causes.describe(e));
         }
     }
 
@@ -264,7 +265,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     /** Replaces the connections to a node. What is under way on them fails, and is sent again on the new ones. */
     void reconnect(RaftPeerId peer) {
-        IOException reason = new IOException("a new connection to " + peer + " takes its place");
+        IOException reason = new IOException("the connection to " + peer + " was replaced by a new one");
         Interruption.withoutWaiting(() -> server.getServerRpc().handleException(peer, reason, true));
         peers.closeCalls(peer, reason);
     }
@@ -375,7 +376,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
             server.transferLeadershipAsync(new TransferLeadershipRequest(
                     client, self, groupId, calls.incrementAndGet(), successor, PeerCalls.STEP_DOWN_MILLIS_MAX));
         } catch (IOException e) {
-            LOG.warn("cannot give up the Raft leadership yet", e);
+            LOG.warn("cannot transfer the Raft leadership yet", e);
         }
         return true;
     }

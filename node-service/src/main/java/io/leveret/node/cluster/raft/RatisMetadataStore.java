@@ -310,9 +310,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         @Override
         public void closedByItself() {
             if (!isClosing) {
-                removal.excluded(
-                        "Ratis ended this node's membership in the metadata group. If the cluster has forgotten this"
-                                + " node, start it again and use join_cluster or reset, which keep its messages");
+                removal.excluded("this node was removed from the Raft group. If the cluster has forgotten this node,"
+                        + " start it again and use join_cluster or reset, which keep its messages");
             }
         }
     }

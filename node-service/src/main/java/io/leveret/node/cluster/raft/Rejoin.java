@@ -147,7 +147,7 @@ public final class Rejoin {
                     .orElse(new Entered(0, 0));
         } catch (CodecException e) {
             throw new IOException(
-                    folder.resolve(ENTERED) + " is damaged. Delete it, unless several nodes were forced to start", e);
+                    folder.resolve(ENTERED) + " is corrupt. Delete it, unless several nodes were forced to start", e);
         }
     }
 

@@ -42,7 +42,7 @@ public record Renaming(NodeName from, NodeName to) {
                     .map(RecordReader::ofSealed)
                     .map(in -> new Renaming(new NodeName(in.getText()), new NodeName(in.getText())));
         } catch (CodecException e) {
-            throw new IOException(folder.resolve(FILE) + " is damaged. Restore it from a copy, or reset the node", e);
+            throw new IOException(folder.resolve(FILE) + " is corrupt. Restore it from a backup, or reset the node", e);
         }
     }
 
@@ -81,14 +81,14 @@ public record Renaming(NodeName from, NodeName to) {
     public void store(MetadataSettings settings) throws IOException {
         ClusterImage image = ForceBoot.preview(settings);
         if (image.isMember(to)) {
-            throw new IOException("the cluster has a node " + to + " already. Choose another name");
+            throw new IOException("node " + to + " already exists in the cluster. Choose another name");
         }
         if (image.node(from) == null || ForceBoot.ordered(settings.folder()).isPresent()) {
-            throw new IOException("this node has not completed its start. Start it with start_app first");
+            throw new IOException("this node has not finished starting. Run start_app first");
         }
         if (!new FeatureFlags(image).isEnabled(Feature.NODE_RENAMING)) {
             throw new IOException(
-                    "the feature flag " + Feature.NODE_RENAMING.flag() + " is off. Upgrade all nodes first");
+                    "the feature flag " + Feature.NODE_RENAMING.flag() + " is disabled. Upgrade all nodes first");
         }
         if (settings.voters().size() == 2) {
             throw new IOException(

@@ -58,7 +58,7 @@ final class StoredLog {
             return image[0];
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(group, e);
-            throw new IOException("the metadata in " + group + " is damaged: " + e.getMessage(), e);
+            throw new IOException("the metadata in " + group + " is corrupt: " + e.getMessage(), e);
         }
     }
 

@@ -42,7 +42,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
             });
             return new StoredMetadata(last, queues);
         } catch (IOException e) {
-            LOG.warn("the names of the queues in this data directory are not known: {}", e.getMessage());
+            LOG.warn("cannot read the queue names from the metadata in this data directory: {}", e.getMessage());
             return NONE;
         }
     }

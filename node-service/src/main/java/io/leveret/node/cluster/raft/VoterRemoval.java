@@ -84,7 +84,7 @@ public final class VoterRemoval {
     void raftEnded() {
         if (!isExpected) {
             faults.fatal(
-                    "Raft has stopped on this node after the error above, so it gets no more metadata. Start it again",
+                    "Raft has stopped after the error above, so this node gets no metadata updates. Restart the node",
                     new IllegalStateException("Ratis has closed the metadata group"));
         }
     }
@@ -94,7 +94,7 @@ public final class VoterRemoval {
         if (isExpected) {
             removed.complete(null);
         } else {
-            faults.fatal(why, new IllegalStateException("not a member of the metadata group"));
+            faults.fatal(why, new IllegalStateException("this node is not a member of the Raft group"));
         }
     }
 
@@ -134,8 +134,9 @@ public final class VoterRemoval {
                 excluded(FORGOTTEN);
             }
         } else if (isExpected && formation.isLeftBehind()) {
-            removed.completeExceptionally(new IllegalStateException(
-                    "another node went on without it after a force_boot. Start it, so that its messages are merged"));
+            removed.completeExceptionally(
+                    new IllegalStateException("another node went on without this one after force_boot."
+                            + " Start this node, so that its messages are merged"));
         }
     }
 

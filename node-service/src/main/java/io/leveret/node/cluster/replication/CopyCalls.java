@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -16,6 +17,7 @@ import io.leveret.node.cluster.replication.core.CopyCall;
 import io.leveret.node.cluster.replication.core.CopyCodec;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -89,7 +91,7 @@ public final class CopyCalls {
         List<CompletableFuture<CopyAnswer>> answers =
                 calls.stream().map(each -> askLeader(each, budget)).toList();
         CopyAnswer late = new CopyAnswer.Refused(
-                "its leader on " + self + " has not answered in " + ANSWER_SECONDS_MAX + " seconds");
+                Causes.timedOut("request to its leader on " + self, Duration.ofSeconds(ANSWER_SECONDS_MAX)));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .handle((done, timeout) ->
@@ -127,7 +129,7 @@ public final class CopyCalls {
                 .thenApply(answer -> answer instanceof PeerAnswer.Answered answered
                         ? reader(answered.payload()).getList(CopyCodec::readAnswer)
                         : Collections.<CopyAnswer>nCopies(
-                                calls.size(), new CopyAnswer.Refused("its leader on " + node + " does not answer")))
+                                calls.size(), new CopyAnswer.Refused("no response from its leader on " + node)))
                 .toCompletableFuture();
     }
 

@@ -55,8 +55,8 @@ record DamagedReplicas(Map<Long, String> reasons, boolean isWhole) {
     private String reason(@Nullable Replica here) {
         String why = here == null ? null : reasons.get(here.generation());
         return why == null
-                ? "this node may have lost messages by damage on disk: a part of the journal is unreadable"
-                : "this node has lost messages by damage on disk: " + why;
+                ? "this node may have lost messages to disk corruption: part of the journal is unreadable"
+                : "this node has lost messages to disk corruption: " + why;
     }
 
     /** Tells the operator which queues are concerned, and what becomes of them. */
@@ -73,7 +73,7 @@ record DamagedReplicas(Map<Long, String> reasons, boolean isWhole) {
                     reason(each.replica(self)),
                     others.isEmpty()
                             ? "No other node has a copy, so the queue serves what is left"
-                            : "The copies on " + others + " bring what is missing");
+                            : "The missing messages are recovered from the replicas on " + others);
         }
         if (queues.size() > NAMED_MAX) {
             LOG.error("{} more queues are affected", queues.size() - NAMED_MAX);

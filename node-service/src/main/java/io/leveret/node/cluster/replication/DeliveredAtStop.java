@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.Causes;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
@@ -78,7 +79,7 @@ public final class DeliveredAtStop {
                 found.put(in.getVar(), new Note(in.getVar(), in.getRuns()));
             }
         } catch (CodecException e) {
-            LOG.warn("{} is damaged, so all messages are marked as redelivered: {}", file, e.getMessage());
+            LOG.warn("{} is corrupt, so all messages are marked as redelivered: {}", file, e.getMessage());
         }
     }
 
@@ -99,7 +100,10 @@ public final class DeliveredAtStop {
         try {
             new AtomicFile(data.resolve(FILE)).write(out.sealed());
         } catch (IOException e) {
-            LOG.warn("all messages will be marked as redelivered after the next start: {}", e.toString());
+            LOG.warn(
+                    "cannot save the delivery state, so all messages will be marked"
+                            + " as redelivered after the next start: {}",
+                    Causes.describe(e));
         }
     }
 

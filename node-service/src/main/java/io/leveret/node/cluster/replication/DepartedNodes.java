@@ -39,7 +39,7 @@ final class DepartedNodes implements MetadataListener, PeerListener {
         for (NodeName each : nodes) {
             PeerLink link = transport.link(each);
             if (link != null && hasLeft(image.node(each), link)) {
-                link.close("the cluster has agreed that this process of the node is gone");
+                link.close("the cluster has marked the peer as down");
             }
         }
     }
@@ -54,7 +54,7 @@ final class DepartedNodes implements MetadataListener, PeerListener {
     public void interrupted(PeerLink link) {
         ClusterNode node = store.cluster().node(link.peer());
         if (node == null || !node.isLive() || node.boot() != link.peerBoot()) {
-            link.close("the node does not take part in the cluster");
+            link.close("the peer is not an active cluster member");
         }
     }
 }

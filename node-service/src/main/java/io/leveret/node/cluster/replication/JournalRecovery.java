@@ -81,7 +81,7 @@ final class JournalRecovery implements RecoveryVisitor {
             streams.put(stream, new Stream(restored.state(), restored));
         } catch (CodecException | IndexOutOfBoundsException e) {
             refuseIfUnknown(e);
-            damaged(stream, "its checkpoint: " + e.getMessage());
+            damaged(stream, "corrupt checkpoint: " + e.getMessage());
             withoutCheckpoint.add(stream);
         }
     }
@@ -99,7 +99,7 @@ final class JournalRecovery implements RecoveryVisitor {
             return isLive || (isUnsure && ReplicaRecovery.salvage(found.state, entry, position));
         } catch (CodecException e) {
             refuseIfUnknown(e);
-            damaged(stream, "record at " + position + ": " + e.getMessage());
+            damaged(stream, "corrupt record at position " + position + ": " + e.getMessage());
             return false;
         }
     }
@@ -123,13 +123,13 @@ final class JournalRecovery implements RecoveryVisitor {
             record = ReplicaRecordCodec.decode(payload);
         } catch (CodecException e) {
             refuseIfUnknown(e);
-            damaged(stream, "record at " + position + ": " + e.getMessage());
+            damaged(stream, "corrupt record at position " + position + ": " + e.getMessage());
             return;
         }
         try {
             ReplicaRecovery.apply(state, record, position);
         } catch (CodecException | IllegalStateException e) {
-            damaged(stream, "record at " + position + ": " + e.getMessage());
+            damaged(stream, "corrupt record at position " + position + ": " + e.getMessage());
             ReplicaRecovery.salvage(state, record, position);
         }
         if (type == ReplicaDisk.CONVERTED) {

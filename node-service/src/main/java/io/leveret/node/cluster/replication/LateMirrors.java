@@ -46,9 +46,9 @@ final class LateMirrors {
     }
 
     private void write() {
-        nodes.forEach((node, late) -> log.accept("node " + node
-                + " does not answer in time: its mirrors leave their in-sync sets. Queues: " + late.queues + ", "
-                + late.first + (late.queues > late.first.size() ? " and others" : "")));
+        nodes.forEach((node, late) ->
+                log.accept("mirrors on node " + node + " timed out, and are no longer in sync. Queues affected: "
+                        + late.queues + ", " + late.first + (late.queues > late.first.size() ? " and others" : "")));
         nodes.clear();
     }
 }

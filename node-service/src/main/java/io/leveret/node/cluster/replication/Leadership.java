@@ -201,7 +201,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             streams.flush(core);
         }
         for (MirrorSession each : windows.full()) {
-            LOG.debug("queue {}: the mirror on node {} leaves too much unanswered", replica.name(), each.node());
+            LOG.debug(
+                    "queue {}: the mirror on node {} has too many unacknowledged events", replica.name(), each.node());
             core.endSession(each);
         }
     }
@@ -382,7 +383,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void expired() {
-        LOG.info("queue {} was unused for the time of its x-expires, and is deleted", replica.name());
+        LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
         context.proposals.expire(replica.incarnation(), core.epoch());
     }
 

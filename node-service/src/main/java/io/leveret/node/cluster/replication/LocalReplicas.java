@@ -139,7 +139,7 @@ public final class LocalReplicas {
         stored = read;
         read.states().forEach(context.found::recovered);
         LOG.info(
-                "read back {} replicas, {} of them damaged",
+                "recovered {} replicas from the journal, {} of them corrupt",
                 read.states().size(),
                 read.damaged().reasons().size());
         return read.report();
@@ -264,7 +264,7 @@ public final class LocalReplicas {
         context.journal.setReleaseOwner(new ReplicaReleases(replicas, executor));
         if (serving.complete(null)) {
             LOG.info(
-                    "{} takes part in the cluster, with {} replicas",
+                    "{} is an active cluster member, with {} replicas",
                     store.localNode(),
                     replicas.all().size());
         }

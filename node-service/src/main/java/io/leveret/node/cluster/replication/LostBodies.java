@@ -88,11 +88,14 @@ final class LostBodies {
         }
         since.remove(id);
         if (copy == null) {
-            LOG.error("queue {}: message {} is damaged on every replica and is dropped", replica.name(), id);
+            LOG.error("queue {}: message {} is corrupt on every replica and is dropped", replica.name(), id);
             replica.context().lost.dropped(replica.incarnation(), id);
             core.append(new QueueEvent.Settled(RunSet.of(id), QueueEvent.Reason.SETTLED_ELSEWHERE));
         } else if (replica.state().queue().live().attach(id, copy.message())) {
-            LOG.warn("queue {}: message {} was damaged here and came from a mirror", replica.name(), id);
+            LOG.warn(
+                    "queue {}: message {} was corrupt on this node, and was recovered from a mirror",
+                    replica.name(),
+                    id);
             replica.state()
                     .journal(new ReplicaRecord.Backfilled(copy), replica.state().end(), output);
         }

@@ -26,7 +26,8 @@ final class LostMessages {
     /** No replica can read the message. */
     void dropped(long incarnation, MessageId id) {
         byQueue.put(
-                incarnation, new Loss("messages were damaged on every copy and are lost, the last one is " + id, true));
+                incarnation,
+                new Loss("messages were corrupt on every replica and are lost, the last one is " + id, true));
     }
 
     /** What the queue with this incarnation has lost, or null. */

@@ -60,9 +60,9 @@ final class NodeUpProposal {
         NodeName self = store.localNode();
         ClusterNode known = store.cluster().node(self);
         if (known != null && known.boot() == store.boot()) {
-            LOG.warn("this node was recorded as down, and proposes again that it is up");
+            LOG.warn("the cluster had marked this node as down; asking to be marked as up again");
         } else {
-            LOG.info("proposing that {} is up, boot {}", self, store.boot());
+            LOG.info("asking the cluster to mark {} as up (boot {})", self, store.boot());
         }
         store.propose(arrival.command(store, role))
                 .whenComplete((outcome, failure) -> executor.execute(this::answered));

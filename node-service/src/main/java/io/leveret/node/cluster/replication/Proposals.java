@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -191,7 +192,7 @@ final class Proposals {
 
         private void answered(List<S> steps, ClusterCommand proposal, Outcome outcome, Throwable failure) {
             if (failure != null) {
-                LOG.debug("no answer to {}: {}", proposal, failure.toString());
+                LOG.debug("no response to {}: {}", proposal, Causes.describe(failure));
                 executor.schedule(() -> again(steps), AGAIN_NANOS);
             } else {
                 steps.forEach(proposed::remove);

@@ -320,7 +320,7 @@ final class ReplicaDisk implements BodyReader {
     private void report(Map<Request, String> damaged) {
         damaged.forEach((request, why) -> {
             if (!reported.contains(request)) {
-                LOG.error("message {} of stream {} cannot be read: {}", request.id(), stream, why);
+                LOG.error("cannot read message {} of journal stream {}: {}", request.id(), stream, why);
             }
         });
         if (!damaged.isEmpty()) {

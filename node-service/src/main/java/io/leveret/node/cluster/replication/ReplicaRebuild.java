@@ -81,15 +81,15 @@ final class ReplicaRebuild {
     void begin(Throwable why) {
         long now = context.clock.nanoTime();
         NodeName node = context.store.localNode();
-        String reason = "queue " + name + " is out of service on node '" + node + "' after a fault: " + why;
+        String reason = "queue " + name + " is out of service on node '" + node + "' after an internal error: " + why;
         FaultHistory.Fault begun = context.faults.add(incarnation, reason, now);
         fault = begun;
         isBroken = true;
         isReadingBack = true;
         epoch = peers.epoch();
         LOG.error(
-                "queue {} is out of service on this node after a fault, number {} within an hour. Other queues are not"
-                        + " affected",
+                "queue {} is out of service on this node after an internal error (failure"
+                        + " {} within an hour). Other queues are not affected",
                 name,
                 begun.count(),
                 why);
@@ -188,7 +188,7 @@ final class ReplicaRebuild {
                     if (failure == null) {
                         then.accept(found);
                     } else {
-                        LOG.error("queue {} cannot be read back from the journal, trying again", name, failure);
+                        LOG.error("cannot recover queue {} from the journal, will retry", name, failure);
                         executor.schedule(() -> readBack(executor, isDurable, then), READ_AGAIN_NANOS);
                     }
                 }));
@@ -228,7 +228,7 @@ final class ReplicaRebuild {
 
     private static String sentence(FaultHistory.Fault last) {
         return hasGivenUp(last)
-                ? last.reason() + ". It has failed " + last.count() + " times, and waits for a restart of the node"
+                ? last.reason() + ". It has failed " + last.count() + " times. Restart the node to recover it"
                 : last.reason();
     }
 }

@@ -44,7 +44,7 @@ record ReplicasAtStart(Set<Long> incomplete, Map<Long, Long> brought) {
             Retention.Verdict verdict = verdicts.get(each.generation());
             if (verdict == Retention.Verdict.MERGE) {
                 LOG.warn(
-                        "queue {} merges the {} messages that this data directory has of it",
+                        "queue {}: merging {} messages from this data directory into the queue",
                         nameOf(each),
                         each.messages());
                 brought.put(each.incarnation(), each.generation());

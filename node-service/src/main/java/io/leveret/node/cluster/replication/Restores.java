@@ -60,7 +60,7 @@ final class Restores {
     void put(RestorePage page, CompletableFuture<Progress> answer) {
         if (core.isRefusing()) {
             answer.completeExceptionally(
-                    new QueueUnavailableException("its leader is moving, or has no majority of the cluster with it"));
+                    new QueueUnavailableException("its leader is moving, or has no majority of the cluster"));
             return;
         }
         long restored = RestoreOrigins.count(core.state(), page.restore());

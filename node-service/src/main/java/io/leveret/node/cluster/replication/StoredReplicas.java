@@ -107,7 +107,9 @@ public final class StoredReplicas {
                 new Reading(replica, state.queue().live()));
         if (copied.messages() < replica.messages()) {
             LOG.error(
-                    "besides {}, {} were damaged on disk and are lost", copied, replica.messages() - copied.messages());
+                    "set aside {}; another {} were corrupt on disk, and are lost",
+                    copied,
+                    replica.messages() - copied.messages());
         }
         return copied;
     }
@@ -170,7 +172,7 @@ public final class StoredReplicas {
                         @Override
                         public void damaged(int index, String why) {
                             LOG.error(
-                                    "message {} cannot be read: {}",
+                                    "cannot read message {} to set it aside: {}",
                                     page.get(index).id(),
                                     why);
                         }

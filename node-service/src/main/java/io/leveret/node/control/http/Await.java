@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.Causes;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.LoginsOverloadedException;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
@@ -9,6 +10,7 @@ import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.runtime.Interruption;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ public final class Await {
         } catch (ExecutionException e) {
             throw refusal(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            throw ControlRefusal.unknownOutcome("no answer within " + SECONDS_MAX + " seconds");
+            throw ControlRefusal.unknownOutcome(Causes.timedOut("request", Duration.ofSeconds(SECONDS_MAX)));
         } catch (InterruptedException e) {
             Interruption.keep();
             throw ControlRefusal.unknownOutcome("this node is stopping");
@@ -73,10 +75,10 @@ public final class Await {
             return ControlRefusal.unavailable(String.valueOf(fault.getMessage()));
         }
         if (fault instanceof ConnectException) {
-            return ControlRefusal.unavailable("the node that could answer cannot be reached");
+            return ControlRefusal.unavailable(Causes.describe(fault));
         }
         if (fault instanceof IOException) {
-            return ControlRefusal.unknownOutcome("the node that could answer did not: " + fault);
+            return ControlRefusal.unknownOutcome(Causes.describe(fault));
         }
         return fault instanceof RuntimeException runtime ? runtime : new IllegalStateException(fault);
     }

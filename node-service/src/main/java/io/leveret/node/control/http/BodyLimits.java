@@ -38,7 +38,7 @@ final class BodyLimits {
             throw new ControlRefusal(
                     413,
                     "too_large",
-                    "the body needs a node with a heap of " + (needed >> 20) + " MiB, and this one has "
+                    "the request body needs a node with a heap of " + (needed >> 20) + " MiB, and this one has "
                             + (heapBytes >> 20) + ". Send it in parts, or raise -Xmx in LEVERET_JAVA_OPTS");
         }
     }

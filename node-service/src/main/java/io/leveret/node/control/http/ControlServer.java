@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
 import jakarta.servlet.http.HttpServlet;
 import java.net.InetSocketAddress;
@@ -27,7 +28,7 @@ public final class ControlServer implements AutoCloseable {
      */
     public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier isReady) {
         if (address.isUnresolved()) {
-            throw new IllegalArgumentException("the name " + address.getHostString() + " has no address");
+            throw new IllegalArgumentException("cannot resolve host " + address.getHostString());
         }
         TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(address.getPort());
         factory.setProtocol(AnyHostName.class.getName());
@@ -48,8 +49,8 @@ public final class ControlServer implements AutoCloseable {
             server.start();
         } catch (WebServerException e) {
             // Without the cause, because a node that cannot start prints the innermost message.
-            throw new IllegalStateException("the control port " + factory.getPort() + " cannot be opened: "
-                    + NestedExceptionUtils.getMostSpecificCause(e).getMessage());
+            throw new IllegalStateException("cannot listen on control port " + factory.getPort() + ": "
+                    + Causes.describe(NestedExceptionUtils.getMostSpecificCause(e)));
         }
     }
 

@@ -81,7 +81,7 @@ public final class ControlServlet extends HttpServlet {
             ControlRefusal refusal = ControlRefusal.badRequest(String.valueOf(e.getMessage()));
             return new Answer(refusal.status(), refusal.body(), Map.of());
         } catch (RuntimeException e) {
-            LOG.error("cannot answer {} {}", request.getMethod(), request.getRequestURI(), e);
+            LOG.error("control API request {} {} failed", request.getMethod(), request.getRequestURI(), e);
             return new Answer(500, new ApiError("internal_error", e.toString()), Map.of());
         }
     }
@@ -123,14 +123,15 @@ public final class ControlServlet extends HttpServlet {
             throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
         if (length > BODY_BYTES_MAX) {
-            throw new ControlRefusal(413, "too_large", "the body has more than " + BODY_BYTES_MAX + " bytes");
+            throw new ControlRefusal(
+                    413, "too_large", "the request body exceeds the limit of " + BODY_BYTES_MAX + " bytes");
         }
         if (length > SMALL_BODY_BYTES && !share.take(length)) {
             throw ControlRefusal.unavailable("too many large requests are in progress");
         }
         byte[] body = request.getInputStream().readNBytes((int) length);
         if (!ControlSignature.digest(body).equals(digest)) {
-            throw RequestGuard.refused("the body is not the one that was signed, or its length was not sent");
+            throw RequestGuard.refused("the request body does not match its signature, or Content-Length is missing");
         }
         return body;
     }
@@ -177,7 +178,7 @@ public final class ControlServlet extends HttpServlet {
             // In a path a plus sign has no special meaning.
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw ControlRefusal.badRequest("a percent sign in the path or query is not followed by two digits");
+            throw ControlRefusal.badRequest("invalid percent-encoding in the path or query");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.ControlRequest;
@@ -9,6 +10,8 @@ import io.leveret.model.control.SignedClient;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,9 +22,20 @@ public final class PeerControl {
     private static final Duration ANSWER = Duration.ofSeconds(15);
 
     private final SignedClient client;
+    private final Duration timeout;
     private final HttpTransport transport = new HttpTransport(CONNECT);
 
     public PeerControl(ControlSignature signature, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
+        this(signature, clock, randomness, isTlsRequired, ANSWER);
+    }
+
+    PeerControl(
+            ControlSignature signature,
+            NodeClock clock,
+            Randomness randomness,
+            boolean isTlsRequired,
+            Duration timeout) {
+        this.timeout = timeout;
         this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill, isTlsRequired);
     }
 
@@ -32,14 +46,29 @@ public final class PeerControl {
     public CompletionStage<PeerAnswer> ask(ClusterImage image, NodeName node, String method, String path, byte[] body) {
         MemberAddress address = image.addresses().get(node);
         if (address == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("no address of " + node));
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("the address of node " + node + " is unknown"));
         }
-        return ask(address.control(), method, path, body);
+        return send(node.value(), address.control(), method, path, body);
     }
 
     /** @param address as host:port */
     public CompletionStage<PeerAnswer> ask(String address, String method, String path, byte[] body) {
-        return client.sendAsync(ControlRequest.of(address, method, "/control" + path, body, ANSWER), transport)
-                .thenApply(response -> new PeerAnswer(response.status(), response.body()));
+        return send(address, address, method, path, body);
+    }
+
+    private CompletionStage<PeerAnswer> send(String target, String address, String method, String path, byte[] body) {
+        return client.sendAsync(ControlRequest.of(address, method, "/control" + path, body, timeout), transport)
+                .thenApply(response -> new PeerAnswer(response.status(), response.body()))
+                .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(named(target, Causes.unwrap(thrown))));
+    }
+
+    /** Adds the target to a network failure. A {@link ConnectException} stays one, because it proves that nothing was sent. */
+    private Throwable named(String target, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            return cause;
+        }
+        String text = Causes.requestFailed(target, timeout, cause);
+        return cause instanceof ConnectException ? new ConnectException(text) : new IOException(text);
     }
 }

@@ -46,7 +46,8 @@ public final class RequestGuard {
         long now = clock.currentTimeMillis();
         long at = time(request.millis());
         if (!signature.matches(request, digest, given)) {
-            throw refused("the signature is missing or was made with another secret");
+            throw refused(
+                    "the request signature is missing or invalid: check that both sides have the same cluster secret");
         }
         if (Math.abs(now - at) > ControlSignature.SKEW_MILLIS_MAX) {
             throw refused("the request is too old, or the clocks of the machines differ by more than a minute");
@@ -55,10 +56,11 @@ public final class RequestGuard {
             throw refused("the nonce must have 16 to 100 characters");
         }
         if (!Receivers.isFor(receiver, request.nonce())) {
-            throw new ControlRefusal(Receivers.MISDIRECTED, "misdirected", "the request is for another process");
+            throw new ControlRefusal(
+                    Receivers.MISDIRECTED, "misdirected", "the request was signed for another node process");
         }
         if (!isNew(request.nonce(), now)) {
-            throw refused("the request was sent before");
+            throw refused("replayed request: its nonce was already used");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.Causes;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.tls.TlsMaterial;
@@ -60,7 +61,8 @@ public final class TlsFront implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             loop.close();
-            throw new IllegalStateException("the control port " + address + " cannot be opened: " + bound.cause());
+            throw new IllegalStateException(
+                    "cannot listen on control port " + address + ": " + Causes.describe(bound.cause()));
         }
     }
 

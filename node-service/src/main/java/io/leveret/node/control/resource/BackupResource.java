@@ -65,7 +65,7 @@ public final class BackupResource {
 
     /** Not 404, which a node answers that does not know backups. */
     private static ControlRefusal gone() {
-        return new ControlRefusal(410, "gone", "it does not exist any more");
+        return new ControlRefusal(410, "gone", "the queue no longer exists");
     }
 
     /** The answer of the queue's leader; null if that is this node. @param action the end of the path, with its query */
@@ -92,7 +92,7 @@ public final class BackupResource {
         resources.require(Feature.QUEUE_BACKUP);
         String offset = request.query().get("offset");
         if (offset != null && !offset.matches("[0-9]{1,9}")) {
-            throw ControlRefusal.badRequest("the offset must be a number of bytes");
+            throw ControlRefusal.badRequest("invalid offset (expected a number of bytes)");
         }
         QueuePage.Cursor from =
                 request.json().isEmpty() ? QueuePage.Cursor.first(queue) : request.json(QueuePage.Cursor.class);

@@ -34,7 +34,7 @@ final class Delegation {
                 .orElseThrow(() -> new ControlRefusal(
                         404,
                         "not_found",
-                        "the cluster has no node '" + name + "'. Its nodes are "
+                        "node '" + name + "' not found in the cluster. Its nodes are "
                                 + image.nodes().keySet()));
         if (!image.isLive(node)) {
             throw ControlRefusal.badRequest(node + " is down. Start it first");
@@ -56,7 +56,7 @@ final class Delegation {
     QueuePlacement queue(QueueName name) {
         QueuePlacement queue = image.placement(name);
         if (queue == null) {
-            throw new ControlRefusal(404, "not_found", "there is no queue " + name);
+            throw new ControlRefusal(404, "not_found", "queue " + name + " not found");
         }
         return queue;
     }
@@ -80,7 +80,8 @@ final class Delegation {
                 && body.path("error")
                         .asString("")
                         .equals(ControlRefusal.notFound().error())) {
-            throw ControlRefusal.badRequest(node + " runs a release that cannot do this. Upgrade it first");
+            throw ControlRefusal.badRequest(
+                    node + " runs an older release, which does not support this operation. Upgrade it first");
         }
         return answer;
     }

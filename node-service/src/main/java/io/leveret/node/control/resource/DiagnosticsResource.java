@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.Causes;
+import io.leveret.model.Values;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.control.http.Answer;
@@ -61,7 +63,7 @@ public final class DiagnosticsResource {
     private static long number(ControlRequest request, String name) {
         String digits = request.query().getOrDefault(name, "0");
         if (!digits.matches("[0-9]{1,18}")) {
-            throw ControlRefusal.badRequest(name + " must be a number from 0 on, but it is '" + digits + "'");
+            throw ControlRefusal.badRequest(name + ": " + Values.invalid("number", digits, "0 or more"));
         }
         return Long.parseLong(digits);
     }
@@ -69,7 +71,7 @@ public final class DiagnosticsResource {
     private static Answer setLevel(ControlRequest request) {
         String level = request.required("level").asString("");
         if (!NodeLog.setLevel(level)) {
-            throw ControlRefusal.badRequest("'" + level + "' is none of debug, info, warn, error and off");
+            throw ControlRefusal.badRequest(Values.invalid("log level", level, "debug, info, warn, error or off"));
         }
         return Answer.done();
     }
@@ -78,7 +80,7 @@ public final class DiagnosticsResource {
         try {
             return Answer.of(Map.of("rotated", NodeLog.rotate()));
         } catch (IOException e) {
-            throw ControlRefusal.badRequest("the log cannot be rotated: " + e.getMessage());
+            throw ControlRefusal.badRequest("cannot rotate the log: " + Causes.describe(e));
         }
     }
 

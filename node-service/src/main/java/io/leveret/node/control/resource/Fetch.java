@@ -119,7 +119,8 @@ final class Fetch implements Subscriber {
     private void endWithoutRoom(Subscription subscription, Settlement settlement) {
         if (fetched.isEmpty()) { // an empty answer would say that the queue is empty
             subscription.close();
-            done.completeExceptionally(ControlRefusal.unavailable("other requests take the memory for messages"));
+            done.completeExceptionally(ControlRefusal.unavailable(
+                    "not enough memory for messages while other requests are in progress. Try again later"));
         } else {
             end(subscription, settlement);
         }

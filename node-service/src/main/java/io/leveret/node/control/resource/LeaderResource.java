@@ -46,13 +46,13 @@ public final class LeaderResource {
 
     private static String obstacle(QueuePlacement queue, NodeName to, ClusterImage image) {
         if (queue.replica(to) == null) {
-            return "it has no mirror of it. Give it one with a policy";
+            return "it has no mirror of the queue. Add one with a policy";
         }
         if (!queue.isInSync(to)) {
             return "its mirror is not in sync. Synchronise it first";
         }
         return image.isDraining(to)
                 ? "it is drained. Revive it first"
-                : "the queue's policy does not want a copy there";
+                : "the queue's policy does not allow a replica there";
     }
 }

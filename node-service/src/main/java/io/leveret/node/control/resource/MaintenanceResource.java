@@ -2,6 +2,7 @@ package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.Values;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.view.MaintenanceView;
@@ -142,8 +143,7 @@ public final class MaintenanceResource {
         switch (by) {
             case "number" -> resources.cluster().image().placements().keySet().forEach(each -> weights.put(each, 1L));
             case "load" -> weights.putAll(loads());
-            default ->
-                throw ControlRefusal.badRequest("leaders are spread by 'number' or by 'load', not by '" + by + "'");
+            default -> throw ControlRefusal.badRequest(Values.invalid("rebalance mode", by, "number or load"));
         }
         weights.keySet().removeIf(each -> !vhosts.isIn(each.vhost().value()) || !queues.isIn(each.value()));
         Await.result(scope.planner().rebalance(queue -> weights.getOrDefault(queue, 0L)));

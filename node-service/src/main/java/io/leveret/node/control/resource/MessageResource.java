@@ -180,7 +180,7 @@ public final class MessageResource {
         resources.rights(request).readQueue(queue);
         FetchRequest asked = request.json(FetchRequest.class);
         if (asked.count() < 0 || asked.count() > COUNT_MAX) {
-            throw ControlRefusal.badRequest("count must be within 0 and " + COUNT_MAX);
+            throw ControlRefusal.badRequest("count must be from 0 to " + COUNT_MAX);
         }
         QueueHandle handle = Await.result(resources
                 .vhost(queue.vhost())
@@ -286,6 +286,9 @@ public final class MessageResource {
         boolean isAlive = Boolean.TRUE.equals(published.isConfirmed()) && !fetched.isEmpty();
         return isAlive
                 ? Answer.of(Map.of("status", "ok"))
-                : new Answer(503, Map.of("status", "failed", "reason", "the message did not come back"), Map.of());
+                : new Answer(
+                        503,
+                        Map.of("status", "failed", "reason", "the test message was published, but not received"),
+                        Map.of());
     }
 }

@@ -59,7 +59,7 @@ public final class MetricHistoryResource {
                     .figures()
                     .past(kind(request), query.getOrDefault("vhost", ""), query.getOrDefault("name", ""), window);
         } catch (IllegalArgumentException e) {
-            throw ControlRefusal.badRequest("vhost, name, age or step is wrong: " + e.getMessage());
+            throw ControlRefusal.badRequest("invalid vhost, name, age or step: " + e.getMessage());
         }
         Map<String, List<@Nullable Double>> figures = new LinkedHashMap<>();
         names(query, "levels").forEach(name -> figures.put(name, past.levels(name)));
@@ -78,7 +78,7 @@ public final class MetricHistoryResource {
         String list = query.getOrDefault(parameter, "");
         List<String> names = list.isEmpty() ? List.of() : List.of(list.split(",", -1));
         if (names.size() > FIGURES_MAX) {
-            throw ControlRefusal.badRequest(parameter + " may name " + FIGURES_MAX + " figures at most");
+            throw ControlRefusal.badRequest("too many metrics in " + parameter + " (at most " + FIGURES_MAX + ")");
         }
         return names;
     }

@@ -6,6 +6,7 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
+import io.leveret.model.Values;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
@@ -69,7 +70,7 @@ public final class MoveResource {
         QueueName name = readable(request);
         String action = request.json().path("action").asString("");
         if (!ACTIONS.contains(action)) {
-            throw ControlRefusal.badRequest("the action must be one of " + ACTIONS + ", and is '" + action + "'");
+            throw ControlRefusal.badRequest(Values.invalid("action", action, "one of " + ACTIONS));
         }
         MoveRequest asked = request.json(MoveRequest.class);
         UserName author = author(request);
@@ -121,7 +122,7 @@ public final class MoveResource {
                     : "requeue takes no destination, because each dead letter names its queue";
         }
         if (destination == null && asked.action().equals(MoveRequest.MOVE)) {
-            return "name the queue that gets the messages as the destination";
+            return "a destination queue is required";
         }
         if (destination == null) {
             return isDeadLettering(source, image)
@@ -138,7 +139,8 @@ public final class MoveResource {
                         && ShortString.fits(destination)
                         && image.placement(new QueueName(source.vhost(), destination)) != null
                 ? null
-                : "there is no queue '" + destination + "' in vhost '" + source.vhost() + "'. Add it first";
+                : "destination queue '" + destination + "' not found in vhost '" + source.vhost()
+                        + "'. Declare it first";
     }
 
     private static boolean isDeadLettering(QueueName name, ClusterImage image) {

@@ -52,8 +52,9 @@ final class PartialBody {
         long most =
                 Math.min(ServerLimits.MESSAGE_BYTES_MOST, Runtime.getRuntime().maxMemory() / BODIES_IN_HEAP);
         if (part.size() > most) {
-            throw ControlRefusal.badRequest("it has a message of " + part.size() + " bytes, and its leader takes "
-                    + most + ": a quarter of the heap, and 128 MiB at most. Raise -Xmx in LEVERET_JAVA_OPTS");
+            throw ControlRefusal.badRequest(
+                    "it has a message of " + part.size() + " bytes, but its leader accepts at most " + most
+                            + ": a quarter of the heap, and 128 MiB at most. Raise -Xmx in LEVERET_JAVA_OPTS");
         }
     }
 

@@ -94,7 +94,8 @@ public final class Resources {
     public ControlScope writable() {
         ControlScope scope = scope();
         if (!scope.store().hasMajority()) {
-            throw ControlRefusal.unavailable("this node has no majority of the cluster with it");
+            throw ControlRefusal.unavailable(
+                    "this node has no majority of the cluster: too many nodes are down or unreachable");
         }
         return scope;
     }
@@ -128,9 +129,9 @@ public final class Resources {
         }
         List<NodeName> lacking = new FeatureFlags(cluster().image()).lacking(feature);
         if (!lacking.isEmpty()) {
-            throw ControlRefusal.badRequest(
-                    "the feature flag " + feature.flag() + " is off, because " + lacking
-                            + " have not started with a release that knows it. Upgrade or forget them, and it switches on by itself");
+            throw ControlRefusal.badRequest("the feature flag " + feature.flag() + " is disabled, because " + lacking
+                    + " have not yet run a release that supports it."
+                    + " Upgrade them or remove them with forget_cluster_node; it is then enabled" + " automatically");
         }
         change(FeatureFlags.enabling(feature.flag()));
     }

@@ -93,7 +93,7 @@ public final class SetAsideResource {
     private Answer discard(ControlRequest request) {
         SetAsideQueue kept = find(request);
         delete(kept);
-        LOG.warn("{} are discarded on an operator's command", kept);
+        LOG.warn("discard_set_aside: deleted {}", kept);
         return Answer.done();
     }
 
@@ -130,7 +130,7 @@ public final class SetAsideResource {
         boolean isDone = isTaken && page.messages().isEmpty();
         if (isDone) {
             delete(kept);
-            LOG.info("{} are restored to queue {}", kept, queue.queue());
+            LOG.info("restore_set_aside: restored {} to queue {}", kept, queue.queue());
         }
         return Answer.of(
                 new Step(queue.queue().vhost().value(), queue.queue().value(), isTaken ? page.next() : null, isDone));
@@ -144,7 +144,7 @@ public final class SetAsideResource {
         QueueName name =
                 vhost != null && given != null ? QueueName.of(vhost, given) : former == null ? null : former.name();
         if (name == null) {
-            throw ControlRefusal.badRequest("their queue is not known. Name one with --queue");
+            throw ControlRefusal.badRequest("the original queue of these messages is unknown. Name one with --queue");
         }
         MetadataStore store = resources.writable().store();
         ClusterImage image = Await.result(store.clusterUpToDate());
@@ -155,7 +155,7 @@ public final class SetAsideResource {
             }
             if (former != null && DelayQueue.isOne(former)) {
                 throw ControlRefusal.badRequest(
-                        "they wait for a delayed-message exchange that does not exist. Declare it first");
+                        "the messages belong to a delayed-message exchange that does not exist. Declare it first");
             }
             if (former == null || !former.name().equals(name)) {
                 throw ControlRefusal.badRequest("queue " + name + " does not exist. Declare it first");
@@ -168,8 +168,8 @@ public final class SetAsideResource {
         }
         QueueDefinition definition = store.image().queue(name);
         if (definition == null || !definition.isDurable() || definition.isExclusive()) {
-            throw ControlRefusal.badRequest(
-                    "queue " + name + " is exclusive or not durable, so it could lose them. Name another with --queue");
+            throw ControlRefusal.badRequest("queue " + name
+                    + " is exclusive or not durable, so it could lose the messages. Name another with --queue");
         }
         return queue;
     }
@@ -201,8 +201,8 @@ public final class SetAsideResource {
                             Json.bytes(new BackupResource.Restore(restore, first, parts)));
             JsonNode body = answer.body() instanceof JsonNode json ? json : Json.parse(new byte[0]);
             if (!body.has("restored")) {
-                throw ControlRefusal.unavailable("queue " + queue.queue() + " does not take them: "
-                        + body.path("reason").asString("no answer"));
+                throw ControlRefusal.unavailable("queue " + queue.queue() + " did not accept the messages: "
+                        + body.path("reason").asString("no response"));
             }
             if (offset + PART_BYTES >= bytes) {
                 return body.path("restored").asLong();

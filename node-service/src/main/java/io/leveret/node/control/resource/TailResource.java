@@ -52,7 +52,8 @@ public final class TailResource {
             RecentMessages.Arrival arrival = each.message();
             Message message = arrival.beginning();
             if (message != null && !request.memory().take(message.memoryBytes())) {
-                throw ControlRefusal.unavailable("other requests take the memory for messages");
+                throw ControlRefusal.unavailable(
+                        "not enough memory for messages while other requests are in progress. Try again later");
             }
             views.add(new TailedMessage(
                     arrival.id().toString(),

@@ -104,12 +104,12 @@ public final class UserResource {
     private static InetAddress address(String host) {
         // Only literal addresses are accepted. Looking up a name would take time, and its owner could forge the answer.
         if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
-            throw ControlRefusal.badRequest("peer_host is not an address: " + host);
+            throw ControlRefusal.badRequest("peer_host is not an IP address: " + host);
         }
         try {
             return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            throw ControlRefusal.badRequest("peer_host is not an address: " + host);
+            throw ControlRefusal.badRequest("peer_host is not an IP address: " + host);
         }
     }
 

@@ -1,9 +1,11 @@
 package io.leveret.node.control.scope;
 
+import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
+import io.leveret.model.Values;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.QueueAction;
 import io.leveret.node.cluster.discovery.Greeting;
@@ -15,12 +17,14 @@ import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServletResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -77,13 +81,19 @@ public final class DiscoveryClient {
                 .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
                 .handle((answer, failure) -> {
                     if (failure != null) {
-                        boolean isMalformed = failure.getCause() instanceof IllegalArgumentException;
-                        throw new IllegalStateException(
-                                control + (isMalformed ? " is not a valid host with a port" : " does not answer"),
-                                failure);
+                        throw new IllegalStateException(whyUnanswered(control, Causes.unwrap(failure)), failure);
                     }
                     return read(control, answer);
                 });
+    }
+
+    private static String whyUnanswered(String control, Throwable cause) {
+        if (cause instanceof IllegalArgumentException) {
+            return Values.invalid("address", control, "host:port");
+        }
+        return cause instanceof TimeoutException
+                ? Causes.requestFailed(control, Duration.ofSeconds(ANSWER_SECONDS), cause)
+                : Causes.describe(cause);
     }
 
     /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
@@ -127,13 +137,13 @@ public final class DiscoveryClient {
 
     private static Greeting read(String control, PeerControl.PeerAnswer answer) {
         if (answer.status() == HttpServletResponse.SC_UNAUTHORIZED) {
-            throw new IllegalStateException(
-                    control + " refuses this node: its cluster secret is different, or its clock");
+            throw new IllegalStateException(control + " refused this node (HTTP 401): the cluster secrets differ, or"
+                    + " the clocks are more than a minute apart");
         }
         JsonNode json = Json.parse(answer.body());
         if (answer.status() != HttpServletResponse.SC_OK) {
-            throw new IllegalStateException(
-                    control + " says: " + json.path("reason").asString("nothing"));
+            throw new IllegalStateException(control + " returned HTTP " + answer.status() + ": "
+                    + json.path("reason").asString("no reason given"));
         }
         Body body = Json.convert(json, Body.class);
         List<String> unknown = Feature.unknown(Objects.requireNonNullElse(body.features(), List.of()));

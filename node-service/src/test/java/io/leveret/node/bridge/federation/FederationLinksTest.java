@@ -218,8 +218,8 @@ class FederationLinksTest {
         channel.exchangeDeclare(name, "fanout", true);
         federate("amqp://guest:secret@127.0.0.1:" + node.amqpPort + "/up", Map.of());
         await().atMost(SOON)
-                .untilAsserted(() ->
-                        assertThat(link().path("error").asString("")).contains("the user or the password is wrong"));
+                .untilAsserted(
+                        () -> assertThat(link().path("error").asString("")).contains("wrong user name or password"));
         assertThat(link().toString()).doesNotContain("secret");
         assertThat(link().path("status").asString()).isEqualTo("error");
     }

@@ -159,7 +159,7 @@ class FederationTest {
                 .satisfies(link -> {
                     assertThat(List.of(link.exchange(), link.upstream(), link.status()))
                             .containsExactly("x", "south", "error");
-                    assertThat(link.error()).contains("the upstream is not valid: uri has a %");
+                    assertThat(link.error()).contains("invalid upstream: uri has invalid percent-encoding");
                 });
 
         parameter(UpstreamReader.SET, "odd", List.of("north"));

@@ -41,9 +41,9 @@ class ShovelFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "[]|the file must have a JSON object",
+                "[]|the file must contain a JSON object",
                 "{'a':{}|line 1 is not valid JSON",
-                "{'a':{ENDS},'a':{ENDS}}|a key for the second time",
+                "{'a':{ENDS},'a':{ENDS}}|a duplicate key",
                 "{'a':5}|shovel 'a': the value of a shovel must be an object",
                 "{'a':{ENDS,'colour':1}}|shovel 'a': Key ",
                 "{'a':{ENDS,'vhost':1}}|shovel 'a': vhost must be a string, actually was 1",

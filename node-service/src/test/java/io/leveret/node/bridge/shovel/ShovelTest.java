@@ -193,7 +193,7 @@ class ShovelTest {
         ControlFixture.expect(201, shovel(value));
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(status().path("reason").asString(""))
-                        .contains("the user or the password is wrong")
+                        .contains("wrong user name or password")
                         .doesNotContain("secret"));
         ControlFixture.expect(
                 204, shovel(Map.of("src-uri", "amqp://", "src-queue", from, "dest-uri", "amqp://", "dest-queue", to)));

@@ -136,7 +136,7 @@ class HazelcastMembershipTest {
     void aTakenPortStopsTheNode() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             begin(settings("a", 1, taken.getLocalPort(), List.of(), "secret"));
-            await().untilAsserted(() -> assertThat(faults).containsExactly("membership cannot start"));
+            await().untilAsserted(() -> assertThat(faults).containsExactly("Hazelcast membership failed to start"));
         }
     }
 

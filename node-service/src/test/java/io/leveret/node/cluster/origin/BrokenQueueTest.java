@@ -163,7 +163,7 @@ class BrokenQueueTest {
             }
             ReplicaFault last = cluster.node("a").replicas.faults().get(0);
             assertThat(last.isDown()).isTrue();
-            assertThat(last.reason()).endsWith("It has failed 6 times, and waits for a restart of the node");
+            assertThat(last.reason()).endsWith("It has failed 6 times. Restart the node to recover it");
             publisher.publish(10, "n", true);
             await().until(() -> publisher.refused.size() == 10);
             for (String node : new String[] {"a", "b"}) {
@@ -172,7 +172,8 @@ class BrokenQueueTest {
                                 .counts()
                                 .toCompletableFuture()
                                 .get(60, TimeUnit.SECONDS))
-                        .hasMessageContaining("queue 'q' in vhost '/' is out of service on node 'a' after a fault")
+                        .hasMessageContaining(
+                                "queue 'q' in vhost '/' is out of service on node 'a' after an internal error")
                         .hasMessageContaining("broken by the test");
             }
 

@@ -35,7 +35,7 @@ class DamagedDiskTest {
 
     /** Changes one byte of the file that has this text. */
     private void damage(String node, String text) throws IOException {
-        ErrorLines.expect("is damaged");
+        ErrorLines.expect("is corrupt");
         List<Path> files;
         try (Stream<Path> all = Files.list(folder.resolve(node))) {
             files = all.sorted().toList();
@@ -73,7 +73,7 @@ class DamagedDiskTest {
             assertThat(cluster.node("a").replicas.faults()).singleElement().satisfies(fault -> {
                 assertThat(fault.queue().value()).isEqualTo("q2");
                 assertThat(fault.isDown() || fault.isBroken()).isFalse();
-                assertThat(fault.reason()).startsWith("this node has lost messages by damage on disk");
+                assertThat(fault.reason()).startsWith("this node has lost messages to disk corruption");
             });
         }
     }

@@ -77,7 +77,7 @@ class HangingDiskClusterTest {
 
     @Test
     void publishesAreConfirmedByTheNextLeaderAndTheFormerOneComesBack() throws Exception {
-        ErrorLines.expect("the disk hangs");
+        ErrorLines.expect("disk is not responding");
         try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");

@@ -386,7 +386,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void messagesLostOnTheLeadersDiskWaitForARestartingMirror() throws Exception {
-        ErrorLines.expect("is damaged");
+        ErrorLines.expect("is corrupt");
         try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);
@@ -409,7 +409,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void messagesLostOnTheLeadersDiskAreReadFromAMirror() throws Exception {
-        ErrorLines.expect("is damaged");
+        ErrorLines.expect("is corrupt");
         try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);

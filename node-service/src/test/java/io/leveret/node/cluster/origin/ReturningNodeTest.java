@@ -58,7 +58,7 @@ class ReturningNodeTest {
 
     @Test
     void aDamagedReplicaKeepsTheRestEvenIfTheFirstStartAfterTheDamageFails() throws Exception {
-        ErrorLines.expect("is damaged");
+        ErrorLines.expect("is corrupt");
         try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 64 << 20, "a", "b")) {
             cluster.declare("q", "a");
             String filler = "x".repeat(1000);

@@ -162,7 +162,7 @@ class PeerLinkTest {
                         .probe(InetSocketAddress.createUnresolved("nobody.invalid", 1))
                         .toCompletableFuture()
                         .get(60, TimeUnit.SECONDS))
-                .isEqualTo(new PeerProbe.Unreachable("the name nobody.invalid has no address"));
+                .isEqualTo(new PeerProbe.Unreachable("cannot resolve host nobody.invalid"));
     }
 
     @Test
@@ -452,7 +452,7 @@ class PeerLinkTest {
                         answer -> assertThat(UTF_8.decode(answer.payload()).toString())
                                 .isEqualTo("a said hello"));
         assertThat(ask(asking, "refuse", 30_000)).isEqualTo(new PeerAnswer.Refused("no"));
-        assertThat(ask(asking, "ignore", 50)).isEqualTo(new PeerAnswer.Unknown("no answer in time"));
+        assertThat(ask(asking, "ignore", 50)).isEqualTo(new PeerAnswer.Unknown("request to b timed out after 50 ms"));
         var unanswered = asking.ask(B, ByteBuffer.wrap(bytes("ignore")), TimeUnit.SECONDS.toNanos(60));
         PeerLink link = a.link(B);
         link.close("test");

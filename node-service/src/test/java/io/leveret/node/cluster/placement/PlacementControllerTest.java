@@ -466,7 +466,8 @@ class PlacementControllerTest {
         assertThat(scene.queue("good").nodes()).hasSize(3);
         assertThat(scene.queue("bad").nodes()).isEqualTo(Scene.nodes("AB"));
         assertThat(controller.failures()).containsOnlyKeys(Scene.q("bad"));
-        assertThat(controller.failures().get(Scene.q("bad"))).contains("mirrors stay", "IllegalStateException");
+        assertThat(controller.failures().get(Scene.q("bad")))
+                .contains("mirrors are unchanged", "IllegalStateException");
 
         store.apply(new ClusterCommand.Define(new DefinitionChange.DeleteQueue(Scene.q("bad"))));
         pass(1);

@@ -74,7 +74,7 @@ class LeaderAppendsTest extends MetadataStores {
         events.notifyLogFailed(new ClosedByInterruptException(), null);
         assertThat(faults).isEmpty();
         events.notifyLogFailed(new IOException("No space left on device"), null);
-        assertThat(faults).singleElement().asString().startsWith("the metadata log cannot be written");
+        assertThat(faults).singleElement().asString().startsWith("cannot write the metadata (Raft) log");
         faults.clear();
     }
 

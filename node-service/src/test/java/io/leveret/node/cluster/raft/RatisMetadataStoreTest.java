@@ -369,7 +369,7 @@ class RatisMetadataStoreTest extends MetadataStores {
 
     @Test
     void aNodeWithADamagedLogTakesTheMetadataFromTheOthers() throws Exception {
-        ErrorLines.expect("the metadata of this node is damaged");
+        ErrorLines.expect("the metadata of this node is corrupt");
         startAll();
         String damaged = NAMES.stream()
                 .filter(each -> !each.equals(leader()))

@@ -22,7 +22,7 @@ class UnusableCommandsTest extends MetadataStores {
 
     @Test
     void theyAreRefusedAndAllNodesGoOnWithEqualImages() throws Exception {
-        ErrorLines.expect("cannot follow metadata change", "all nodes refuse a command");
+        ErrorLines.expect("failed to apply metadata change", "has no effect on any node");
         startAll();
         RatisMetadataStore store = stores.get(NAMES.get(0));
         get(store.submit(vhost("v")));
@@ -42,7 +42,7 @@ class UnusableCommandsTest extends MetadataStores {
         assertThat(refusal(store, new DefinitionChange.PutGlobalParameter("deep", deep)))
                 .contains("cannot be stored", "nested deeper");
         assertThat(refusal(store, new DefinitionChange.PutGlobalParameter("unreadable", null)))
-                .contains("cannot be stored", "no value");
+                .contains("cannot be stored", "a required value is missing");
         // The rule throws, because the name of the exchange's queue would be too long.
         ExchangeName name = new ExchangeName(V, "x".repeat(255));
         assertThat(refusal(

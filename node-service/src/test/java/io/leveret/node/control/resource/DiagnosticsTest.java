@@ -83,7 +83,8 @@ class DiagnosticsTest {
             assertThatThrownBy(CLIENTS::newConnection).isInstanceOf(IOException.class);
             assertThat(ask("GET", "/node/listeners")).contains("clustering").doesNotContain("amqp");
             try (ServerSocket taken = new ServerSocket(CLIENTS.getPort())) {
-                assertThat(ask("POST", "/node/listeners/resume")).contains(taken.getLocalPort() + " cannot be opened");
+                assertThat(ask("POST", "/node/listeners/resume"))
+                        .contains("cannot listen on AMQP port " + taken.getLocalPort());
             }
             assertThat(isReady()).isFalse();
         } finally {

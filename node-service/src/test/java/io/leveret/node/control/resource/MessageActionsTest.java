@@ -177,7 +177,7 @@ class MessageActionsTest {
         try {
             expect(201, start("from", MOVE));
             await().untilAsserted(() -> assertThat(newest("from").reason()).contains("low on memory"));
-            expect(400, "being moved already", start("from", MOVE));
+            expect(400, "already being moved", start("from", MOVE));
             expect(204, node.ask("DELETE", "/queues/%2F/from/moves", ""));
             assertThat(ended("from").state()).isEqualTo(MoveView.CANCELLED);
         } finally {
@@ -228,13 +228,13 @@ class MessageActionsTest {
 
     @Test
     void aWrongRequestIsRefusedInWords() throws Exception {
-        expect(400, "must be one of", start("from", "{}"));
-        expect(400, "name the queue", start("from", "{'action':'move'}"));
+        expect(400, "invalid action", start("from", "{}"));
+        expect(400, "destination queue is required", start("from", "{'action':'move'}"));
         expect(400, "no dead-letter exchange", start("from", "{'action':'dead_letter'}"));
         expect(400, "1 or more", start("from", "{'action':'requeue','count':0}"));
-        expect(400, "no queue 'typo'", start("from", "{'action':'move','destination':'typo'}"));
+        expect(400, "queue 'typo' not found", start("from", "{'action':'move','destination':'typo'}"));
         expect(400, "the queue itself", start("to", MOVE));
-        expect(404, "no queue 'typo'", start("typo", MOVE));
+        expect(404, "queue 'typo' in vhost '/' not found", start("typo", MOVE));
         channel.queueDeclare("private", false, true, false, Map.of());
         expect(400, "exclusive", start("private", MOVE));
         expect(400, "exclusive", node.get("/queues/%2F/private/tail"));

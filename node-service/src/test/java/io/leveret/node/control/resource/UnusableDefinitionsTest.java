@@ -94,7 +94,7 @@ class UnusableDefinitionsTest {
                 "good",
                 Map.of("src-uri", "amqp://", "src-queue", "q", "dest-uri", "amqp://", "dest-queue", "r"));
 
-        awaitText("/shovels", "\"terminated\"", "its definition is not valid: src-uri", "\"running\"");
+        awaitText("/shovels", "\"terminated\"", "invalid definition: src-uri", "\"running\"");
         log.await("the shovel 'bad' in vhost '/' cannot run");
         assertThat(log.has("secret")).isFalse();
 

@@ -156,7 +156,7 @@ public final class CopySessions {
         } else if (open == null || open.session != put.session() || open.isOver()) {
             then.accept(new CopyAnswer.Ended());
         } else if (!open.fits(put)) {
-            then.accept(new CopyAnswer.Refused("its epoch is not above that of the active queue yet"));
+            then.accept(new CopyAnswer.Refused("its epoch is still behind that of the active queue"));
         } else {
             open.usedAtNanos = nowNanos;
             open.put(put);
