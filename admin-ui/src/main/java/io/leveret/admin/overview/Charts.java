@@ -1,5 +1,16 @@
 package io.leveret.admin.overview;
 
+import java.util.Objects;
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.model.view.OverviewView;
+import io.leveret.model.view.Rate;
+import io.leveret.model.view.Samples;
+import io.leveret.model.view.Window;
+import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.MessageStats.Counter;
+import java.util.ArrayList;
 import io.leveret.admin.history.Statistics;
 import io.leveret.admin.history.StatisticsSample.Sample;
 import io.leveret.admin.web.chart.Chart;
@@ -12,19 +23,37 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
-/** The charts of the whole cluster, over a span of time that the user chooses. */
+/**
+ * The charts of the overview, over a span of time that the user chooses. The admin's own samples are sums over all vhosts,
+ * so a user without the tag monitoring gets those that the nodes keep for the user's vhosts.
+ */
 @Component
 class Charts {
-    static final Map<String, Duration> SPANS = spans();
+    private static final Map<String, Duration> SPANS = allSpans();
+    private static final String USUAL = "10 minutes";
+    private static final Duration KEPT_BY_NODES = Duration.ofHours(1);
+    private static final int STEPS = 30;
+    private static final int STEP_SECONDS_MIN = 5;
 
     private final Statistics statistics;
+    private final BrokerQueries queries;
 
-    Charts(Statistics statistics) {
+    Charts(Statistics statistics, BrokerQueries queries) {
         this.statistics = statistics;
+        this.queries = queries;
     }
 
-    List<Chart> of(String span) {
-        List<Sample> samples = statistics.over(SPANS.getOrDefault(span, Duration.ofMinutes(10)));
+    /** The spans that this user can choose. */
+    static List<String> spans(PageFrame frame) {
+        return SPANS.entrySet().stream()
+                .filter(span -> frame.isMonitoring() || span.getValue().compareTo(KEPT_BY_NODES) <= 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    List<Chart> of(String span, PageFrame frame) {
+        Duration length = Objects.requireNonNull(SPANS.get(spans(frame).contains(span) ? span : USUAL));
+        List<Sample> samples = frame.isMonitoring() ? statistics.over(length) : ofOwnVhosts(length);
         List<Instant> instants = samples.stream().map(Sample::takenAt).toList();
         return List.of(
                 Chart.of(
@@ -45,6 +74,46 @@ class Charts {
                                 series("Ack", samples, Sample::acked, "/s"))));
     }
 
+    private List<Sample> ofOwnVhosts(Duration span) {
+        String step = Long.toString(Math.max(STEP_SECONDS_MIN, span.toSeconds() / STEPS));
+        ControlPath path = ControlPath.of("overview").recent();
+        for (Window.Figures figures : List.of(Window.Figures.LENGTHS, Window.Figures.MESSAGE_RATES)) {
+            path = path.with(figures.age(), Long.toString(span.toSeconds())).with(figures.interval(), step);
+        }
+        OverviewView overview = queries.get(path, OverviewView.class);
+        Samples ready = overview.queueTotals().readyRate().samples();
+        if (ready == null) {
+            return List.of();
+        }
+        List<Sample> samples = new ArrayList<>();
+        // The newest value comes first. The oldest only serves the first rate.
+        for (int i = ready.values().size() - 2; i >= 0; i--) {
+            samples.add(new Sample(
+                    Instant.ofEpochMilli(ready.newestMillis() - i * ready.everyMillis()),
+                    ready.values().get(i),
+                    value(overview.queueTotals().unackedRate(), i),
+                    perSecond(overview.messageStats(), Counter.PUBLISH, i),
+                    perSecond(overview.messageStats(), Counter.DELIVER_GET, i),
+                    perSecond(overview.messageStats(), Counter.ACK, i)));
+        }
+        return samples;
+    }
+
+    private static long value(Rate rate, int index) {
+        Samples samples = rate.samples();
+        return samples == null || index >= samples.values().size() ? 0 : samples.values().get(index);
+    }
+
+    private static double perSecond(MessageStats stats, Counter counter, int index) {
+        MessageStats.Count count = stats.counts().get(counter);
+        Samples samples = count == null ? null : count.rate().samples();
+        if (samples == null || index + 1 >= samples.values().size()) {
+            return 0;
+        }
+        long growth = samples.values().get(index) - samples.values().get(index + 1);
+        return Math.max(0, growth) * 1000.0 / samples.everyMillis();
+    }
+
     private static Chart.Series series(String name, List<Sample> samples, ToDoubleFunction<Sample> value, String unit) {
         return new Chart.Series(
                 name,
@@ -52,10 +121,10 @@ class Charts {
                 unit);
     }
 
-    private static Map<String, Duration> spans() {
+    private static Map<String, Duration> allSpans() {
         Map<String, Duration> spans = new LinkedHashMap<>();
         spans.put("1 minute", Duration.ofMinutes(1));
-        spans.put("10 minutes", Duration.ofMinutes(10));
+        spans.put(USUAL, Duration.ofMinutes(10));
         spans.put("1 hour", Duration.ofHours(1));
         spans.put("1 day", Duration.ofDays(1));
         spans.put("1 week", Duration.ofDays(7));

@@ -70,8 +70,8 @@ class OverviewPage {
         model.addAttribute("ports", ports(overview.listeners(), request));
         model.addAttribute("changes", frame.isAdministrator() ? history.newest(CHANGES_SHOWN) : List.of());
         model.addAttribute("span", span);
-        model.addAttribute("spans", Charts.SPANS.keySet());
-        model.addAttribute("charts", charts.of(span));
+        model.addAttribute("spans", Charts.spans(frame));
+        model.addAttribute("charts", charts.of(span, frame));
         return "overview/page";
     }
 

@@ -1,5 +1,10 @@
 package io.leveret.admin.overview;
 
+import io.leveret.admin.fixture.FakeNode;
+import io.leveret.model.view.Rate;
+import java.util.stream.LongStream;
+import tools.jackson.databind.JsonNode;
+import io.leveret.admin.fixture.FakeCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
@@ -11,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The memory and the ports on the overview. */
+/** The memory, the ports and the charts on the overview. */
 class OverviewPageTest extends AdminTest {
     @Test
     void memoryIsShownAgainstTheLimitThatComesFirst() throws Exception {
@@ -40,6 +45,29 @@ class OverviewPageTest extends AdminTest {
 
         assertThat(overview())
                 .contains("<dt>control API</dt><dd>15681<", "<dt>http (UI and HTTP API)</dt><dd>" + port + "<");
+    }
+
+    @Test
+    void withoutMonitoringTheChartsAreThoseOfTheUsersVhosts() throws Exception {
+        ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
+        overview.withObject("/queue_totals").set("messages_ready_details", details(4_321, 4_000, 3_000));
+        overview.withObject("/message_stats").put("publish", 1_540).set("publish_details", details(1_540, 0, 0));
+        NODE.shows(FakeCluster.OVERVIEW_WITH_SAMPLES, overview);
+
+        assertThat(PageClient.loggedIn(port, "mgt").get("/?span=1+week").body())
+                .contains("Ready <strong>4,321<", "Publish <strong>77", ">1 hour<")
+                .doesNotContain(">1 day<");
+        assertThat(NODE.received())
+                .filteredOn(request -> request.target().startsWith("/overview?recent"))
+                .extracting(FakeNode.Received::user)
+                .containsOnly("mgt");
+        assertThat(overview()).contains(">1 day<").doesNotContain("4,321");
+    }
+
+    /** Samples at intervals of 20 seconds, the newest first. */
+    private static JsonNode details(long... values) {
+        return Json.tree(new Rate(
+                0, new io.leveret.model.view.Samples(1_000_000, 20_000, LongStream.of(values).boxed().toList())));
     }
 
     private static ObjectNode node(String name) {

@@ -11,6 +11,9 @@ public record UserDefinition(UserName name, String passwordHash, String hashingA
     /** The tag that allows all management. */
     public static final String ADMINISTRATOR = "administrator";
 
+    /** The tag that shows the figures of all vhosts. */
+    public static final String MONITORING = "monitoring";
+
     @Override
     public String toString() {
         return "UserDefinition[" + name + ", tags=" + tags + "]";

@@ -1,5 +1,11 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import java.util.Collection;
+import java.util.stream.Collectors;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.ListenerView;
@@ -46,19 +52,47 @@ public final class OverviewResource {
                 .add("GET", "nodes/{node}", this::node);
     }
 
+    /** The tags monitoring and administrator show the whole cluster. Other users get the totals of their vhosts. */
     private Answer overview(ControlRequest request) {
-        return Answer.of(overview(
-                request.flag("disable_stats"),
-                ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE),
-                Selection.ALL.withSamples(request)));
+        ClusterView cluster = resources.cluster();
+        ClusterImage image = cluster.image();
+        DefinitionsImage definitions = image.definitions();
+        UserName user = request.user();
+        boolean isPlain = request.flag("disable_stats");
+        Selection all = Selection.ALL.withSamples(request);
+        if (user == null
+                || definitions.hasTag(user, UserDefinition.MONITORING)
+                || definitions.hasTag(user, UserDefinition.ADMINISTRATOR)) {
+            List<NodeReport> reports = isPlain
+                    ? List.of()
+                    : cluster.reports(ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE), all);
+            return Answer.of(overview(image, definitions.vhosts().keySet(), Totals.sum(reports), reports, isPlain));
+        }
+        List<VhostName> own = definitions.vhosts().keySet().stream()
+                .filter(vhost -> definitions.permission(user, vhost) != null)
+                .toList();
+        Set<Part> parts = ClusterView.recentIfAllowed(
+                request, Part.QUEUES, Part.BY_VHOST, Part.CONNECTIONS, Part.CHANNELS, Part.NODE);
+        List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, ofVhosts(all, own, image, request));
+        Set<String> names = own.stream().map(VhostName::value).collect(Collectors.toSet());
+        return Answer.of(overview(image, own, Totals.seenBy(user.value(), names::contains, reports), reports, isPlain));
     }
 
-    private OverviewView overview(boolean isPlain, Set<Part> parts, Selection selection) {
+    /** Samples are computed queue by queue. A page asks for them at each refresh, so it gets none for too many queues. */
+    private static Selection ofVhosts(Selection all, List<VhostName> own, ClusterImage image, ControlRequest request) {
+        if (all.windows().isEmpty()) {
+            return all;
+        }
+        VhostName only = own.size() == 1 ? own.get(0) : null;
+        Selection selection = new Selection(only, null, all.windows());
+        int queues = only == null ? image.placements().size() : image.placements(only).size();
+        return request.flag("recent") ? selection.withSamples(request, queues) : selection;
+    }
+
+    private OverviewView overview(
+            ClusterImage image, Collection<VhostName> vhosts, NodeTotals totals, List<NodeReport> reports, boolean isPlain) {
         ClusterView cluster = resources.cluster();
         ControlScope scope = cluster.scope();
-        ClusterImage image = cluster.image();
-        List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, selection);
-        NodeTotals totals = Totals.sum(reports);
         return new OverviewView(
                 RabbitMq.VERSION,
                 "basic",
@@ -84,11 +118,11 @@ public final class OverviewResource {
                 new OverviewView.ObjectTotals(
                         totals.connections(),
                         totals.channels(),
-                        image.definitions().vhosts().keySet().stream()
+                        vhosts.stream()
                                 .mapToInt(vhost ->
                                         image.definitions().exchanges(vhost).size())
                                 .sum(),
-                        image.definitions().vhosts().keySet().stream()
+                        vhosts.stream()
                                 .mapToInt(vhost ->
                                         image.definitions().queues(vhost).size())
                                 .sum(),

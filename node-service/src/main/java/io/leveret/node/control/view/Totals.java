@@ -1,5 +1,9 @@
 package io.leveret.node.control.view;
 
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import io.leveret.node.metrics.ConsumerReport;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Count;
@@ -104,6 +108,31 @@ public final class Totals {
             }
         }
         return sum;
+    }
+
+    /** The sum over the queues, channels and consumers of some vhosts. As in RabbitMQ, it counts only the user's own clients. */
+    public static NodeTotals seenBy(String user, Predicate<String> isVisible, List<NodeReport> reports) {
+        List<QueueReport> queues = all(reports, NodeReport::queues)
+                .filter(queue -> isVisible.test(queue.vhost()))
+                .toList();
+        List<MessageStats> ofChannels = all(reports, NodeReport::channels)
+                .filter(channel -> isVisible.test(channel.vhost()))
+                .map(ChannelView::messageStats)
+                .filter(Objects::nonNull)
+                .toList();
+        return new NodeTotals(
+                totals(queues),
+                both(queues, ofChannels),
+                (int) all(reports, NodeReport::connections).filter(each -> each.user().equals(user)).count(),
+                (int) all(reports, NodeReport::channels).filter(each -> each.user().equals(user)).count(),
+                (int) all(reports, NodeReport::consumers)
+                        .map(ConsumerReport::view)
+                        .filter(each -> isVisible.test(each.queue().vhost()))
+                        .count());
+    }
+
+    private static <T> Stream<T> all(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> part) {
+        return reports.stream().map(part).filter(Objects::nonNull).flatMap(List::stream);
     }
 
     private static QueueTotals plus(QueueTotals a, QueueTotals b) {
