@@ -70,7 +70,7 @@ class MigrationPages {
                 case "start" -> {
                     List<String> brokers =
                             amqp.isBlank() ? List.of() : List.of(amqp.strip().split("[,\\s]+"));
-                    commands.apply(MigrationMutations.start(Map.of("from", from.strip(), "amqp", brokers)));
+                    start(MigrationMutations.start(Map.of("from", from.strip(), "amqp", brokers)), flash);
                     yield "The definitions are imported, and all queues are ready to migrate. Move the consumers now, then"
                             + " the publishers.";
                 }
@@ -91,14 +91,26 @@ class MigrationPages {
                 flash.addFlashAttribute("refused", reason);
             } else {
                 // A step makes several changes, in two clusters, and the node does not say how far it came.
-                flash.addFlashAttribute("unfinished", reason + " A part of the step may be done.");
+                flash.addFlashAttribute("unfinished", reason + " The step may be partly done: check the status below before you repeat it.");
             }
         }
         return "redirect:/migration";
     }
 
+    private void start(Mutation step, RedirectAttributes flash) {
+        String warning = report(step).policyWarning();
+        if (!warning.isEmpty()) {
+            flash.addFlashAttribute(
+                    "unfinished", warning + " Before you move clients, see 'leveretctl migrate check' for the reasons.");
+        }
+    }
+
+    private MigrationReport report(Mutation step) {
+        return Json.view(Json.parse(commands.apply(step).body()), MigrationReport.class);
+    }
+
     private String finish(Mutation step, RedirectAttributes flash) {
-        MigrationReport report = Json.view(Json.parse(commands.apply(step).body()), MigrationReport.class);
+        MigrationReport report = report(step);
         List<String> notMoved = report.findings().stream()
                 .filter(each -> each.result().equals(MigrationFinding.IMPOSSIBLE))
                 .map(each ->

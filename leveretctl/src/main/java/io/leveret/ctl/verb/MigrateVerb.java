@@ -96,7 +96,7 @@ final class MigrateVerb {
         MigrationReport report = report(call, accepted(answer));
         long impossible = count(report, MigrationFinding.IMPOSSIBLE);
         if (impossible > 0) {
-            throw CtlFailure.error(CtlFailure.DATA, impossible + " objects cannot move. Nothing was changed.");
+            throw CtlFailure.error(CtlFailure.DATA, (impossible == 1 ? "1 object" : impossible + " objects") + " cannot move: see the result 'not possible' above. Nothing was changed.");
         }
         call.say("Everything can move. Nothing was changed.");
     }
@@ -167,6 +167,9 @@ final class MigrateVerb {
         call.say(kinds + ": " + count(report, MigrationFinding.SAME) + " stay the same, "
                 + count(report, MigrationFinding.DIFFERENT) + " differ, "
                 + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
+        if (!report.policyWarning().isEmpty()) {
+            call.say("Warning: " + report.policyWarning() + " The notes above say why, and how to prevent it.");
+        }
         estimate(call, report);
         return report;
     }

@@ -21,7 +21,7 @@ public record ImportReport(
         Map<String, Integer> counts,
         List<ImportedObject> objects,
         int omitted) {
-    /** Nobody reads more lines. */
+    /** Nobody reads more lines. It holds for each result, so that the notes of one cannot hide those of another. */
     private static final int LISTED_MAX = 1_000;
 
     /** The report of all objects in a file. */
@@ -32,8 +32,12 @@ public record ImportReport(
         Map<String, Integer> counts = new LinkedHashMap<>();
         sorted.forEach(each -> counts.merge(each.result().word(), 1, Integer::sum));
         List<ImportedObject> listed = sorted.stream()
-                .filter(each -> all.size() <= LISTED_MAX || !each.notes().isEmpty())
-                .limit(LISTED_MAX)
+                .map(ImportedObject::result)
+                .distinct()
+                .flatMap(result -> sorted.stream()
+                        .filter(each -> each.result() == result)
+                        .filter(each -> all.size() <= LISTED_MAX || !each.notes().isEmpty())
+                        .limit(LISTED_MAX))
                 .toList();
         return new ImportReport(isImported, counts, listed, all.size() - listed.size());
     }

@@ -24,6 +24,16 @@ public record MigrationReport(
         @Nullable String test,
         @Nullable Boolean empty,
         @Nullable String left) {
+    /** A sentence on the queues that get another policy or fewer mirrors here; empty if there is none. */
+    public String policyWarning() {
+        long queues = findings.stream()
+                .filter(each -> each.kind().equals("queues") && each.result().equals(MigrationFinding.DIFFERENT))
+                .count();
+        return queues == 0
+                ? ""
+                : (queues == 1 ? "1 queue gets" : queues + " queues get") + " another policy or fewer mirrors here.";
+    }
+
     /** After a finish: why the data of the cluster that was left must be kept; null if it is proved to be empty. */
     public @Nullable String doubt() {
         if (Boolean.TRUE.equals(empty)) {

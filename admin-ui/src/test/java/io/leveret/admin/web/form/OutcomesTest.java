@@ -50,7 +50,7 @@ class OutcomesTest extends WithoutBrowserTest {
     void aRefusedStepOfAMigrationMayBeDoneInPart() throws Exception {
         NODE.on("POST /migration/back", request -> FakeNode.refused(400, "bad_request", "the other cluster is gone"));
         assertThat(page(post("/migration?do=back", token)))
-                .contains("The other cluster is gone. A part of the step may be done.")
+                .contains("The other cluster is gone. The step may be partly done")
                 .doesNotContain(NOTHING);
     }
 

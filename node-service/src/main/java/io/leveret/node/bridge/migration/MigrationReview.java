@@ -19,12 +19,14 @@ public final class MigrationReview {
 
     private static final Set<String> KNOWN_LISTENERS =
             Set.of("amqp", "amqp/ssl", "clustering", "http", "https", "http/prometheus", "https/prometheus");
+    private static final Set<String> QUORUM_KEYS_WITH_EFFECT = Set.of(PolicyKeys.DELIVERY_LIMIT, PolicyKeys.QUEUE_LEADER_LOCATOR);
     private static final String NAME = "name";
     private static final String QUEUES = "queues";
 
     private final JsonNode definitions;
     private final Map<String, JsonNode> live = new HashMap<>();
     private final BiFunction<String, JsonNode, @Nullable String> faults;
+    private final Difference policyDifferences;
     private final Predicate<String> isUserHere;
     private final List<MigrationFinding> findings = new ArrayList<>();
 
@@ -32,16 +34,19 @@ public final class MigrationReview {
      * @param definitions a definitions file
      * @param queues the answer of {@code /api/queues}; empty when the other cluster was not asked
      * @param faults why an object cannot be added here, by its kind; null when it can
+     * @param policyDifferences how the policy or the mirrors of a queue differ here, or how a policy applies differently
      * @param isUserHere whether this cluster has a user of that name
      */
     public MigrationReview(
             JsonNode definitions,
             JsonNode queues,
             BiFunction<String, JsonNode, @Nullable String> faults,
+            Difference policyDifferences,
             Predicate<String> isUserHere) {
         this.definitions = definitions;
         queues.forEach(each -> live.put(key(each), each));
         this.faults = faults;
+        this.policyDifferences = policyDifferences;
         this.isUserHere = isUserHere;
     }
 
@@ -64,7 +69,7 @@ public final class MigrationReview {
                         each,
                         protocol,
                         MigrationFinding.IMPOSSIBLE,
-                        "its clients cannot move, because Leveret" + " speaks AMQP 0-9-1 only");
+                        "its clients cannot move, because Leveret speaks AMQP 0-9-1 only");
             }
         }
         all("users", this::user);
@@ -80,9 +85,9 @@ public final class MigrationReview {
         return findings;
     }
 
-    /** Says how an object differs here. */
+    /** Says how an object differs here; null if it does not. */
     @FunctionalInterface
-    private interface Difference {
+    public interface Difference {
         @Nullable
         String of(JsonNode object);
     }
@@ -90,13 +95,17 @@ public final class MigrationReview {
     private void all(String kind, Difference difference) {
         for (JsonNode each : definitions.path(kind)) {
             String fault = faults.apply(kind, each);
-            String note = fault == null ? difference.of(each) : fault;
+            String note = fault == null ? both(policyDifferences.of(each), difference.of(each)) : fault;
             String result = fault != null
                     ? MigrationFinding.IMPOSSIBLE
                     : note == null ? MigrationFinding.SAME : MigrationFinding.DIFFERENT;
-            boolean isSame = result.equals(MigrationFinding.SAME) && kind.equals(QUEUES);
-            add(kind, each, name(kind, each), result, isSame ? warning(each) : note);
+            boolean isMovingQueue = fault == null && kind.equals(QUEUES);
+            add(kind, each, name(kind, each), result, isMovingQueue ? both(note, warning(each)) : note);
         }
+    }
+
+    private static @Nullable String both(@Nullable String first, @Nullable String second) {
+        return first == null ? second : second == null ? first : first + "; " + second;
     }
 
     /** What an operator knows an object of a definitions file by. */
@@ -127,7 +136,7 @@ public final class MigrationReview {
 
     private static @Nullable String policy(JsonNode policy) {
         for (String key : PolicyKeys.NOT_FOR_CLASSIC_QUEUES) {
-            if (policy.path("definition").has(key) && !key.equals(PolicyKeys.DELIVERY_LIMIT)) {
+            if (policy.path("definition").has(key) && !QUORUM_KEYS_WITH_EFFECT.contains(key)) {
                 return "applies to quorum queues only, where " + key + " has no effect here";
             }
         }

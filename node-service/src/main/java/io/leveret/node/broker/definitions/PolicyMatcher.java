@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * highest priority applies; of equal ones, the one whose name sorts first by code point.
  */
 public final class PolicyMatcher {
-    private static final Comparator<PolicyDefinition> BEST_FIRST = Comparator.comparingInt(PolicyDefinition::priority)
+    /** The order in which policies that match the same object win. */
+    public static final Comparator<PolicyDefinition> BEST_FIRST = Comparator.comparingInt(PolicyDefinition::priority)
             .reversed()
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
@@ -139,6 +140,12 @@ public final class PolicyMatcher {
         return matching;
     }
 
+    /** Whether a policy applies to the classic queues that its pattern matches. */
+    public static boolean isForClassicQueues(PolicyDefinition policy) {
+        return policy.applyTo().coversClassicQueues()
+                && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
+    }
+
     private EffectivePolicy effective(String name, Predicate<Row> covers) {
         PolicyDefinition policy = first(policies, name, covers);
         PolicyDefinition operatorPolicy = first(operatorPolicies, name, covers);
@@ -177,9 +184,7 @@ public final class PolicyMatcher {
         List<Row> rows = new ArrayList<>(known);
         for (PolicyDefinition policy : added) {
             try {
-                boolean isForClassicQueues = policy.applyTo().coversClassicQueues()
-                        && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
-                Row row = new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues, new AtomicBoolean());
+                Row row = new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues(policy), new AtomicBoolean());
                 int place = Collections.binarySearch(rows, row, Comparator.comparing(Row::policy, BEST_FIRST));
                 rows.add(place < 0 ? -place - 1 : place, row);
             } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.node.control.resource.OverviewResource;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.PasswordHash;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ public final class DefinitionsFile {
     private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
     private final Set<ImportEntry> usersWithMd5 = new HashSet<>();
     private final @Nullable VhostName only;
+    private boolean hasPolicyList;
+    private boolean isFromLeveret;
 
     /** @param only the vhost of all objects; null when each object names its own */
     DefinitionsFile(@Nullable VhostName only) {
@@ -38,6 +41,8 @@ public final class DefinitionsFile {
 
     /** @param prefix of the places, which tells the files apart */
     DefinitionsFile add(String prefix, JsonNode json) {
+        hasPolicyList |= json.has("policies");
+        isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT);
         OF_CLUSTER.forEach(kind -> add(prefix, json, kind));
         OF_VHOST.forEach(kind -> add(prefix, json, kind));
         return this;
@@ -48,7 +53,7 @@ public final class DefinitionsFile {
         JsonNode list = json.path(kind);
         if (json.hasNonNull(kind) && !list.isArray() && !(list.isObject() && list.isEmpty())) {
             ImportEntry whole = new ImportEntry(kind, prefix + kind, list, null);
-            whole.refuse("this must be a list in brackets");
+            whole.refuse("must be a JSON array");
             entries.add(whole);
             return;
         }
@@ -59,7 +64,7 @@ public final class DefinitionsFile {
             ImportEntry entry =
                     new ImportEntry(kind, prefix + kind + "[" + i + "]", list.path(i), isOfCluster ? null : only);
             if (isOfCluster && only != null) {
-                entry.skip("only an import into the whole cluster takes " + kind);
+                entry.skip("an import into one vhost ignores " + kind + ". Import the file without a vhost");
             }
             if (hasMd5) {
                 usersWithMd5.add(entry);
@@ -77,6 +82,16 @@ public final class DefinitionsFile {
                 .filter(each -> each.optional("name").startsWith("amq."))
                 .forEach(each -> each.skip("names with 'amq.' belong to the broker. Rename the queue"));
         return this;
+    }
+
+    /** Every export has one, if only an empty one. A file without it says nothing about the policies of its queues. */
+    boolean hasPolicyList() {
+        return hasPolicyList;
+    }
+
+    /** Any other file counts as written for RabbitMQ. */
+    boolean isFromLeveret() {
+        return isFromLeveret;
     }
 
     List<ImportEntry> entries(String kind) {

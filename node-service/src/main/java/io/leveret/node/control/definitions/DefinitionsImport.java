@@ -1,5 +1,8 @@
 package io.leveret.node.control.definitions;
 
+import tools.jackson.databind.node.MissingNode;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import java.util.HashSet;
 import io.leveret.model.NodeName;
 import io.leveret.model.UserName;
 import io.leveret.model.view.ImportReport;
@@ -48,12 +51,14 @@ public final class DefinitionsImport {
     private final Definitions store;
     private final DefinitionsFile file;
     private final ImportPlan plan;
+    private final PolicyReview review;
     private boolean isApplied;
 
-    private DefinitionsImport(Definitions store, DefinitionsFile file, ImportPlan plan) {
+    private DefinitionsImport(Definitions store, DefinitionsFile file, ImportPlan plan, PolicyReview review) {
         this.store = store;
         this.file = file;
         this.plan = plan;
+this.review = review;
     }
 
     /** @param importer gets all permissions in new vhosts; null for nobody */
@@ -69,7 +74,29 @@ public final class DefinitionsImport {
         new ImportedTopology(plan).read(file);
         settings.readAfterQueues();
         ImportNotes.onMatches(file.entries("policies"), plan.image());
-        return new DefinitionsImport(scope.store(), file, plan);
+        PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
+        review.notes(MissingNode.getInstance()).forEach(ImportEntry::note);
+        return new DefinitionsImport(scope.store(), file, plan, review);
+    }
+
+    /** Also those that are down or still starting. */
+    private static Set<NodeName> dataNodes(ClusterImage cluster) {
+        Set<NodeName> nodes = new HashSet<>(cluster.nodes().keySet());
+        nodes.addAll(cluster.addresses().keySet());
+        cluster.nodes().values().stream().filter(ClusterNode::isWitness).forEach(each -> nodes.remove(each.name()));
+        return nodes;
+    }
+
+    /**
+     * How the policy or the mirrors of queues will differ from the source, and which policies cause it, by the identity of
+     * their JSON.
+     *
+     * @param observed the source's {@code /api/queues}; a missing node if it was not asked
+     */
+    public Map<JsonNode, String> policyDifferences(JsonNode observed) {
+        Map<JsonNode, String> differences = new IdentityHashMap<>();
+        review.notes(observed).forEach((entry, note) -> differences.put(entry.json(), note));
+        return differences;
     }
 
     /** Whether an object of the file is wrong. */

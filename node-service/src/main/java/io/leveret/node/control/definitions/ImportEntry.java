@@ -68,13 +68,18 @@ final class ImportEntry {
     Map<String, Object> arguments() {
         JsonNode value = json.path("arguments");
         if (json.hasNonNull("arguments") && !value.isObject() && !(value.isArray() && value.isEmpty())) {
-            throw new IllegalArgumentException("the arguments must be an object in braces");
+            throw new IllegalArgumentException("the arguments must be a JSON object");
         }
         return Json.object(value);
     }
 
     VhostName vhost() {
         return only != null ? only : new VhostName(text("vhost"));
+    }
+
+    /** Unlike {@link #vhost}, this does not refuse a missing or invalid name. */
+    String vhostAsWritten() {
+        return only != null ? only.value() : optional("vhost");
     }
 
     /** Tells the object from others of its kind, unless it is a binding. */
@@ -133,7 +138,7 @@ final class ImportEntry {
     }
 
     ImportedObject view() {
-        String vhost = only != null ? only.value() : optional("vhost");
+        String vhost = vhostAsWritten();
         return new ImportedObject(
                 place, vhost.isEmpty() || kind.equals("vhosts") ? null : vhost, name(), result, List.copyOf(notes));
     }

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Notes on objects that are valid, but will not do what their author may expect. Pure. */
 final class ImportNotes {
-    private static final String NO_STREAMS = "there are no streams";
+    private static final String NO_STREAMS = "Leveret does not support streams";
     private static final String BY_POLICY = "only policies mirror a queue";
     private static final String BY_NODE = "the node decides which messages stay in memory";
 
@@ -27,7 +27,7 @@ final class ImportNotes {
     private static final Map<String, String> WITHOUT_EFFECT = Map.ofEntries(
             Map.entry("ha-policy", BY_POLICY),
             Map.entry("ha-policy-params", BY_POLICY),
-            Map.entry(PolicyKeys.QUEUE_VERSION, "queues have one kind of storage"),
+            Map.entry(PolicyKeys.QUEUE_VERSION, "Leveret has one storage format"),
             Map.entry(PolicyKeys.MAX_IN_MEMORY_LENGTH, BY_NODE),
             Map.entry(PolicyKeys.MAX_IN_MEMORY_BYTES, BY_NODE),
             Map.entry(PolicyKeys.TARGET_GROUP_SIZE, "x-quorum-initial-group-size sets the number of copies"),
@@ -51,7 +51,7 @@ final class ImportNotes {
         }
         for (String name : queue.arguments().keySet()) {
             if (FOR_QUORUM_QUEUES.contains(name) && !queue.isQuorum()) {
-                withoutEffect(entry, name, "this is no quorum queue");
+                withoutEffect(entry, name, "this is not a quorum queue");
             } else if (name.startsWith("x-")) {
                 withoutEffect(entry, name, WITHOUT_EFFECT.get(name.substring(2)));
             }

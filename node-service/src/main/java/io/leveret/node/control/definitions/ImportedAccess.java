@@ -88,7 +88,7 @@ final class ImportedAccess {
             return;
         }
         if (!PasswordHash.hasLengthOf(user.hashingAlgorithm(), user.passwordHash())) {
-            entry.note("no password will match, because the hash is not one of " + user.hashingAlgorithm());
+            entry.note("this user cannot log in, because password_hash does not fit " + user.hashingAlgorithm() + ". Correct hashing_algorithm, or set a new password");
         } else if (user.hashingAlgorithm().equals(PasswordHash.MD5)) {
             entry.note("MD5 is weak: give this user a new password");
         }
@@ -144,7 +144,7 @@ final class ImportedAccess {
                     entry, new DefinitionChange.SetVhostSettings(name, new VhostSettings(settings.isTraced(), type)));
         }
         if (word.equals("stream")) {
-            entry.differs("its queues are classic by default, because there are no streams");
+            entry.differs("its queues are classic by default, because Leveret does not support streams");
         }
     }
 
@@ -190,7 +190,7 @@ final class ImportedAccess {
                 new DefinitionChange.PutTopicPermission(new TopicPermissionDefinition(
                         user, vhost, exchange, pattern(entry, "write", expanded), pattern(entry, "read", expanded))));
         if (exchange.isEmpty()) {
-            entry.note("it has no effect, because the default exchange is no topic exchange");
+            entry.note("it has no effect, because the default exchange is not a topic exchange");
         }
     }
 

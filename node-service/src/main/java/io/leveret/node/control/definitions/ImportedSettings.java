@@ -119,7 +119,7 @@ final class ImportedSettings {
         JsonNode value = entry.json().path(VALUE);
         if (Stream.of("src-protocol", "dest-protocol")
                 .anyMatch(key -> value.path(key).asString("").equals("amqp10"))) {
-            entry.skip("shovels cannot speak AMQP 1.0");
+            entry.skip("Leveret does not support AMQP 1.0 shovels");
         } else {
             parameter(entry);
             ImportNotes.onShovel(entry, plan.image());
@@ -131,7 +131,7 @@ final class ImportedSettings {
     }
 
     /** Some versions write an object as a list of pairs. Other values stay as they are. */
-    private static JsonNode asObject(JsonNode value) {
+    static JsonNode asObject(JsonNode value) {
         if (!value.isArray()
                 || !value.values().stream()
                         .allMatch(pair -> pair.size() == 2 && pair.path(0).isString())) {

@@ -42,7 +42,7 @@ final class ImportedTopology {
             return;
         }
         if ("stream".equals(queue.arguments().get(TYPE))) {
-            entry.skip("there are no streams, and a queue in its place would not let consumers read a message again");
+            entry.skip("Leveret does not support streams, and a queue in its place would not let consumers replay messages");
             return;
         }
         check(ImportedDefinitions.fault(queue));

@@ -1,5 +1,7 @@
 package io.leveret.node.control.definitions;
 
+import java.nio.file.NoSuchFileException;
+import java.nio.file.AccessDeniedException;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import io.leveret.node.broker.definitions.Definitions;
@@ -47,11 +49,11 @@ public final class StartDefinitions {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new IOException(path + ": the folder of definitions cannot be read");
+            throw new IOException(path + ": cannot list the definitions directory: " + cause(e));
         }
         if (files.isEmpty()) {
             // Docker mounts an empty folder in place of a file that is missing.
-            throw new IOException(path + ": this is a folder, and it has no definitions in files *.json");
+            throw new IOException(path + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
         }
         DefinitionsFile objects = new DefinitionsFile(null);
         for (Path each : files) {
@@ -68,9 +70,16 @@ public final class StartDefinitions {
         } catch (NotJsonException e) {
             throw new IOException(file + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new IOException(file + ": the definitions cannot be read");
+            throw new IOException(file + ": cannot read the definitions file: " + cause(e));
         }
-        throw new IOException(file + ": definitions are a JSON object");
+        throw new IOException(file + ": a definitions file must be one JSON object, as export_definitions writes it");
+    }
+
+    private static String cause(IOException e) {
+        if (e instanceof NoSuchFileException) {
+            return "no such file. Check load_definitions";
+        }
+        return e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
     }
 
     /** Whether the definitions say who may log in. */
@@ -99,10 +108,10 @@ public final class StartDefinitions {
                 throw new IOException(path + ": " + e.reason());
             }
             // Only a node that runs lets an operator make room.
-            LOG.error("{}: {}", path, e.reason());
+            LOG.error("import of definitions from {} is incomplete: {}", path, e.reason());
         }
         if (!hasUsers()) {
-            LOG.info("{} has no users, so the first start of the cluster makes the default user", path);
+            LOG.info("{} has no users, so the first start of the cluster creates the default user", path);
         }
     }
 }

@@ -61,7 +61,7 @@ final class MigrationProof {
         do {
             pause(PAUSE_MILLIS);
             if (clock.nanoTime() - begin > CLOSED_NANOS_MAX) {
-                throw unfinished("the bridges on " + resources.scope().store().localNode() + " do not close");
+                throw unfinished("the bridges on " + resources.scope().store().localNode() + " did not close in time");
             }
         } while (resources.scope().bridges().here().stream().anyMatch(each -> Bridges.isSuspendable(each.plan())));
         return Answer.done();
@@ -77,7 +77,7 @@ final class MigrationProof {
             Pause.millis(millis);
         } catch (InterruptedException e) {
             Interruption.keep();
-            throw ControlRefusal.unavailable("this node is stopping");
+            throw ControlRefusal.unavailable("this node is shutting down. Repeat the command on another one");
         }
     }
 
@@ -106,7 +106,7 @@ final class MigrationProof {
             others.forEach(each -> tell(each, "PUT", SUSPENSION));
             MigrationView view = emptyTwice(migration, isIgnoringClients);
             if (clock.nanoTime() - begin > SUSPENDED_MAX.toNanos()) {
-                throw unfinished("counting took longer than " + SUSPENDED_MAX.toSeconds() + " seconds");
+                throw unfinished("counting the remaining messages timed out after " + SUSPENDED_MAX.toSeconds() + " seconds");
             }
             return end.apply(view);
         } finally {
@@ -149,7 +149,7 @@ final class MigrationProof {
             throw unfinished(
                     answer == 404
                             ? "node " + node + " runs an older release. Upgrade it first"
-                            : "node " + node + " answers " + answer);
+                            : "node " + node + " responded with " + answer);
         }
     }
 

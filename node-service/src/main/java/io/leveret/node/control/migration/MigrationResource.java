@@ -117,12 +117,14 @@ public final class MigrationResource {
      */
     private MigrationReport report(
             Found found, DefinitionsImage image, Map<JsonNode, String> faults, @Nullable String test) {
-        Map<JsonNode, String> known = plan(found.definitions).leftOut();
+        DefinitionsImport planned = plan(found.definitions);
+Map<JsonNode, String> known = planned.leftOut();
         known.putAll(faults);
         List<MigrationFinding> findings = new MigrationReview(
                         found.definitions,
                         found.queues,
                         (kind, object) -> known.get(object),
+planned.policyDifferences(found.queues)::get,
                         name -> image.user(new UserName(name)) != null)
                 .findings(found.listeners);
         return new MigrationReport(
@@ -224,11 +226,11 @@ public final class MigrationResource {
                 BrokerAddress address = BrokerAddress.parse(each.asString(""));
                 if (address.isLocal() || address.vhost() != null) {
                     throw ControlRefusal.badRequest(
-                            "an AMQP address for a migration has a host and no vhost: amqp://user:password@host");
+                            "an address in --amqp needs a host, and must not name a vhost: amqp://user:password@host");
                 }
                 named.add(address.uri());
             } catch (InvalidAddressException e) {
-                throw ControlRefusal.badRequest("an AMQP address " + e.getMessage());
+                throw ControlRefusal.badRequest("an address in --amqp " + e.getMessage());
             }
         }
         return named.isEmpty() ? other.brokers() : named;
@@ -292,7 +294,7 @@ public final class MigrationResource {
             return "no test message has come through yet: see 'leveretctl migrate status'";
         } catch (InterruptedException e) {
             Interruption.keep();
-            throw new MigrationException("this node is stopping");
+            throw new MigrationException("this node is shutting down. Run 'leveretctl migrate status' on another one");
         } finally {
             // The one there expires when the link has ended.
             Await.result(resources.vhost(queue.vhost()).deleteQueue(queue.value(), false, false, ""));
@@ -305,7 +307,7 @@ public final class MigrationResource {
         try {
             BoundedPattern.compile(pattern);
         } catch (IllegalArgumentException e) {
-            throw ControlRefusal.badRequest("the pattern of queue names is not usable: " + e.getMessage());
+            throw ControlRefusal.badRequest("invalid pattern of queue names: " + e.getMessage());
         }
         store(request, migration.draining(pattern));
         return Answer.done();

@@ -157,7 +157,7 @@ final class MigrationStatus {
         }
         return image.definitions().queue(QueueName.of(queue.vhost(), queue.name())) == null
                 ? idle(queue.vhost(), queue.name(), "error", "the queue is not in this cluster yet, or cannot move")
-                : idle(queue.vhost(), queue.name(), "starting", "no node that answers runs its bridge");
+                : idle(queue.vhost(), queue.name(), "starting", "no reachable node runs its bridge yet");
     }
 
     private static MovingQueue idle(String vhost, String name, String state, String reason) {

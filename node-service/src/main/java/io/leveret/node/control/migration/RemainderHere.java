@@ -28,9 +28,13 @@ final class RemainderHere {
     static Remainder find(ClusterView cluster) throws MigrationException {
         ClusterImage image = cluster.image();
         List<NodeReport> reports = cluster.reports(Set.of(Part.QUEUES, Part.CONNECTIONS), ClusterView.Selection.ALL);
-        if (reports.size()
-                < image.nodes().values().stream().filter(ClusterNode::isLive).count()) {
-            throw new MigrationException("a node of this cluster does not answer");
+        List<String> silent = image.nodes().values().stream()
+                .filter(ClusterNode::isLive)
+                .map(node -> node.name().value())
+                .filter(name -> reports.stream().noneMatch(report -> report.node().equals(name)))
+                .toList();
+        if (!silent.isEmpty()) {
+            throw new MigrationException("request to " + String.join(", ", silent) + " failed or timed out. See 'leveretctl cluster_status'");
         }
         Map<QueueName, QueueFigures> figures = new HashMap<>();
         List<RemainingClient> clients = new ArrayList<>();
@@ -49,7 +53,7 @@ final class RemainderHere {
 
     private static Left left(QueueName queue, @Nullable QueueFigures figures) {
         if (figures == null) {
-            return Left.unknown(queue.vhost().value(), queue.value(), "the queue has no leader that answers");
+            return Left.unknown(queue.vhost().value(), queue.value(), "its leader is down or did not respond");
         }
         var rate = figures.messagesRate();
         return new Left(queue.vhost().value(), queue.value(), figures.messages(), rate == null ? 0 : rate.rate(), null);

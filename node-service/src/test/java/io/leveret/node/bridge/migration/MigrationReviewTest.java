@@ -21,6 +21,7 @@ class MigrationReviewTest {
                         json(definitions),
                         json(queues),
                         (kind, object) -> object.toString().matches(".*(x-unknown|stream).*") ? "unknown type" : null,
+                        object -> object.path("name").asString("").equals("plain") ? "it loses its mirrors" : null,
                         "guest"::equals)
                 .findings(json(listeners)).stream()
                         .map(MigrationReviewTest::shown)
@@ -46,7 +47,7 @@ class MigrationReviewTest {
                         "policies ha: same",
                         "policies limit: same",
                         "policies size: different, applies to quorum queues only, where target-group-size has no effect here",
-                        "queues plain: same, has mirrors there that are not synchronised. Synchronise it before its node"
+                        "queues plain: different, it loses its mirrors; has mirrors there that are not synchronised. Synchronise it before its node"
                                 + " rabbit@a stops",
                         "queues quorum: same",
                         "queues log: not possible, unknown type");

@@ -172,7 +172,7 @@ class DefinitionFilesTest {
     @Test
     void aStreamIsSkippedWithItsBinding() throws Exception {
         assertThat(remarks("03-quorum-and-stream"))
-                .contains("skipped: there are no streams", "skipped: no queue 'payment.log'", "max-age has no effect");
+                .contains("skipped: Leveret does not support streams", "skipped: no queue 'payment.log'", "max-age has no effect");
         assertThat(queue("/", "payment.log")).isNull();
         assertThat(policy("/", "payment.refund").policy()).isEqualTo("quorum-limits");
         assertThat(policy("/", "payment.dead").policy()).isNull();
@@ -279,7 +279,7 @@ class DefinitionFilesTest {
 
     @Test
     void theFilesOfAFolderCountAsOne(@TempDir Path files) throws Exception {
-        assertThatThrownBy(() -> StartDefinitions.read(files)).hasMessageContaining("this is a folder");
+        assertThatThrownBy(() -> StartDefinitions.read(files)).hasMessageContaining("a directory without *.json files");
         Files.writeString(files.resolve("a.json"), "{'queues': [{'vhost': 'shop', 'name': 'early'}]}");
         assertThatThrownBy(() -> StartDefinitions.read(files).load(node.scope()))
                 .hasMessageContaining("a.json queues[0]");

@@ -1,0 +1,115 @@
+package io.leveret.node.control.definitions;
+
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.PolicyDefinition;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.PolicyMatcher;
+import io.leveret.node.control.http.Json;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The policies, or the operator policies, of one vhost as the broker that exported them applies them. RabbitMQ skips a
+ * policy with a key that the queue's type does not support, and takes any of several with equal priority. Pure.
+ */
+final class SourcePolicies {
+    /** The {@code unsupported_policies} of RabbitMQ 3.13.7. {@code PolicyComparisonIT} checks both lists against it. */
+    private static final Set<String> NOT_FOR_CLASSIC = Set.of(
+            PolicyKeys.MAX_AGE,
+            PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
+            PolicyKeys.QUEUE_LEADER_LOCATOR,
+            PolicyKeys.INITIAL_CLUSTER_SIZE,
+            PolicyKeys.DELIVERY_LIMIT,
+            PolicyKeys.DEAD_LETTER_STRATEGY,
+            PolicyKeys.MAX_IN_MEMORY_LENGTH,
+            PolicyKeys.MAX_IN_MEMORY_BYTES,
+            PolicyKeys.TARGET_GROUP_SIZE);
+
+    private static final Set<String> NOT_FOR_QUORUM = Set.of(
+            PolicyKeys.QUEUE_MODE,
+            PolicyKeys.HA_MODE,
+            PolicyKeys.HA_PARAMS,
+            PolicyKeys.HA_SYNC_MODE,
+            PolicyKeys.HA_PROMOTE_ON_SHUTDOWN,
+            PolicyKeys.HA_PROMOTE_ON_FAILURE,
+            PolicyKeys.QUEUE_MASTER_LOCATOR,
+            PolicyKeys.MAX_AGE,
+            PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
+            PolicyKeys.INITIAL_CLUSTER_SIZE);
+
+    private final Map<String, PolicyDefinition> byName = new HashMap<>();
+    private final PolicyMatcher matcher;
+    private final boolean isLeveret;
+
+    /** @param policies of several with one name, the last counts */
+    SourcePolicies(Collection<PolicyDefinition> policies, boolean isLeveret) {
+        policies.forEach(each -> byName.put(each.name(), each));
+        this.isLeveret = isLeveret;
+        // Without their keys, the matcher goes by pattern, apply-to and priority alone.
+        this.matcher = new PolicyMatcher(
+                byName.values().stream()
+                        .map(each -> isLeveret ? each : withoutKeys(each))
+                        .toList(),
+                List.of());
+    }
+
+    private static PolicyDefinition withoutKeys(PolicyDefinition policy) {
+        return new PolicyDefinition(
+                policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), Map.of());
+    }
+
+    /** Reads a policy without validation: one that is refused here has still applied there. */
+    static PolicyDefinition read(VhostName vhost, String name, JsonNode json) {
+        return new PolicyDefinition(
+                vhost,
+                name,
+                json.path("pattern").asString(""),
+                ApplyTo.of(json.path("apply-to").asString("")).orElse(ApplyTo.ALL),
+                json.path("priority").asInt(0),
+                Json.object(json.path("definition")));
+    }
+
+    /** The keys for which RabbitMQ skips a policy for this type of queue, with commas; empty if it does not. */
+    static String unsupportedKeys(PolicyDefinition policy, boolean isQuorum) {
+        return policy.definition().keySet().stream()
+                .filter((isQuorum ? NOT_FOR_QUORUM : NOT_FOR_CLASSIC)::contains)
+                .sorted()
+                .collect(Collectors.joining(", "));
+    }
+
+    @Nullable
+    PolicyDefinition named(String name) {
+        return byName.get(name);
+    }
+
+    /**
+     * The policies of which one applies to the queue: several only in a tie.
+     *
+     * @param observed the name of the policy that the running source reports, which settles a tie; empty if unknown
+     */
+    List<PolicyDefinition> candidates(QueueDefinition queue, String observed) {
+        List<PolicyDefinition> matching = matcher.matchingQueue(queue).stream()
+                .map(each -> Objects.requireNonNull(byName.get(each.name())))
+                .filter(each ->
+                        isLeveret || unsupportedKeys(each, queue.isQuorum()).isEmpty())
+                .toList();
+        List<PolicyDefinition> best = matching.stream()
+                .takeWhile(each -> each.priority() == matching.get(0).priority())
+                .limit(isLeveret ? 1 : Integer.MAX_VALUE)
+                .toList();
+        return best.stream()
+                .filter(each -> each.name().equals(observed))
+                .findFirst()
+                .map(List::of)
+                .orElse(best);
+    }
+}
