@@ -1,5 +1,6 @@
 // Pages work without this script. It refreshes elements with data-refresh (seconds), updates the preview of the policy form
-// while the user types, submits a choice at once, follows links of RabbitMQ's UI, and focuses the filter on "/".
+// while the user types, submits a choice at once, follows links of RabbitMQ's UI, focuses the form that a link leads to,
+// shows the type of a known argument, and focuses the filter on "/".
 // A refresh never moves the focus, closes a fold or changes a form.
 "use strict";
 (() => {
@@ -40,6 +41,26 @@
   addEventListener("hashchange", followOldLink);
 
   document.querySelectorAll("form.instant").forEach((choice) => choice.addEventListener("change", () => choice.submit()));
+
+  // A link to a form only scrolls to it, and leaves it folded.
+  const enterForm = () => {
+    const part = /^#(add|edit)$/.test(location.hash) && document.querySelector(location.hash);
+    if (!part || part.querySelector("input:focus")) return;
+    if (part.matches("details")) part.open = true;
+    const choices = ["[autofocus]", "[data-first]", "input:not([type=hidden], [readonly])"];
+    choices.map((choice) => part.querySelector(choice)).find(Boolean)?.focus();
+  };
+  addEventListener("load", enterForm);
+  addEventListener("hashchange", enterForm);
+  // A second click changes no hash, and the browser moves the focus after this event.
+  document.addEventListener("click", (click) => click.target.closest("a[href='#add'], a[href='#edit']") && setTimeout(enterForm));
+
+  document.querySelectorAll(".kv > input[list]").forEach((key) =>
+    key.addEventListener("input", () => {
+      const type = [...key.list.options].find((known) => known.value === key.value.trim())?.dataset.type;
+      if (type) key.parentElement.querySelector("select").value = type;
+    }),
+  );
 
   // What tells a link or a button from the others, also when rows have moved. The token of a form differs each time.
   const identity = (one) => {

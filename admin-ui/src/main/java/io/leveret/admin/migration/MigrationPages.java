@@ -91,7 +91,9 @@ class MigrationPages {
                 flash.addFlashAttribute("refused", reason);
             } else {
                 // A step makes several changes, in two clusters, and the node does not say how far it came.
-                flash.addFlashAttribute("unfinished", reason + " The step may be partly done: check the status below before you repeat it.");
+                flash.addFlashAttribute(
+                        "unfinished",
+                        reason + " The step may be partly done: check the status below before you repeat it.");
             }
         }
         return "redirect:/migration";
@@ -101,7 +103,8 @@ class MigrationPages {
         String warning = report(step).policyWarning();
         if (!warning.isEmpty()) {
             flash.addFlashAttribute(
-                    "unfinished", warning + " Before you move clients, see 'leveretctl migrate check' for the reasons.");
+                    "unfinished",
+                    warning + " Before you move clients, see 'leveretctl migrate check' for the reasons.");
         }
     }
 

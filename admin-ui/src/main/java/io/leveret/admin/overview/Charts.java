@@ -1,25 +1,25 @@
 package io.leveret.admin.overview;
 
-import java.util.Objects;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.history.Statistics;
+import io.leveret.admin.history.StatisticsSample.Sample;
+import io.leveret.admin.web.chart.Chart;
 import io.leveret.admin.web.page.PageFrame;
+import io.leveret.model.view.MessageStats;
+import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.Rate;
 import io.leveret.model.view.Samples;
 import io.leveret.model.view.Window;
-import io.leveret.model.view.MessageStats;
-import io.leveret.model.view.MessageStats.Counter;
-import java.util.ArrayList;
-import io.leveret.admin.history.Statistics;
-import io.leveret.admin.history.StatisticsSample.Sample;
-import io.leveret.admin.web.chart.Chart;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
@@ -101,7 +101,9 @@ class Charts {
 
     private static long value(Rate rate, int index) {
         Samples samples = rate.samples();
-        return samples == null || index >= samples.values().size() ? 0 : samples.values().get(index);
+        return samples == null || index >= samples.values().size()
+                ? 0
+                : samples.values().get(index);
     }
 
     private static double perSecond(MessageStats stats, Counter counter, int index) {

@@ -2,13 +2,12 @@ package io.leveret.admin.policy;
 
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.form.DefinitionRow;
+import io.leveret.admin.web.form.KnownKeys;
 import io.leveret.admin.web.text.RefusalTexts;
-import io.leveret.model.definition.ErlangText;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The form "Add / update a policy": the typed values and their errors. Immutable; each button returns a new form.
  *
+ * @param rows each gets the type of its key, because a policy can only have known keys
  * @param faults the errors, each with its field
  */
 public record PolicyForm(
@@ -40,7 +40,15 @@ public record PolicyForm(
     private static final int ROWS_MAX = 100;
 
     public PolicyForm {
-        rows = List.copyOf(rows);
+        String haMode = rows.stream()
+                .filter(row -> row.key().equals(PolicyKeys.HA_MODE))
+                .map(DefinitionRow::value)
+                .findFirst()
+                .orElse("");
+        rows = rows.stream()
+                .map(row ->
+                        new DefinitionRow(row.key(), row.value(), KnownKeys.ofPolicy(row.key(), haMode), row.error()))
+                .toList();
         faults = List.copyOf(faults);
     }
 
@@ -63,7 +71,7 @@ public record PolicyForm(
                 List.of());
     }
 
-    /** Reads the fields of a request: {@code key1}, {@code value1}, {@code type1}, … */
+    /** Reads the fields of a request: {@code key1}, {@code value1}, … */
     static PolicyForm of(Map<String, String> fields) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= ROWS_MAX; i++) {
@@ -71,8 +79,7 @@ public record PolicyForm(
             if (key == null) {
                 break;
             }
-            DefinitionRow row = DefinitionRow.of(
-                    key.strip(), fields.getOrDefault("value" + i, ""), DefinitionRow.Type.of(fields.get("type" + i)));
+            DefinitionRow row = DefinitionRow.of(key.strip(), fields.getOrDefault("value" + i, ""));
             if (!row.isEmpty()) {
                 rows.add(row);
             }
@@ -113,7 +120,7 @@ public record PolicyForm(
                 result.add(row);
             }
         }
-        added.forEach((key, value) -> result.add(DefinitionRow.of(key, value, PolicyHints.typeOf(key, added))));
+        added.forEach((key, value) -> result.add(DefinitionRow.of(key, value)));
         result.add(blank());
         return withRows(result);
     }
@@ -176,6 +183,19 @@ public record PolicyForm(
                 .orElse(null);
     }
 
+    /** The id of the first field that is still empty, or else of the button that saves. */
+    String nextField() {
+        for (int i = 0; i < rows.size(); i++) {
+            if (!rows.get(i).isEmpty() && rows.get(i).value().isEmpty()) {
+                return "e-v" + (i + 1);
+            }
+        }
+        if (name.isEmpty()) {
+            return NAME_FIELD;
+        }
+        return pattern.isEmpty() ? PATTERN_FIELD : rows.get(0).isEmpty() ? "e-k1" : "e-save";
+    }
+
     public boolean isUntouched() {
         return name.isEmpty() && pattern.isEmpty() && rows.stream().allMatch(DefinitionRow::isEmpty);
     }
@@ -233,22 +253,9 @@ public record PolicyForm(
             best = !row.isEmpty() && sentence.contains(row.value()) ? i + 1 : best;
         }
         int number = Math.max(best, 1);
-        String words = RefusalTexts.inWords(sentence) + typeHint(sentence, rows);
+        String words = RefusalTexts.inWords(sentence);
         rows.set(number - 1, rows.get(number - 1).withError(words));
         found.add(new Fault("e-v" + number, words));
-    }
-
-    /** The commonest mistake is a number or a list that was left a String. */
-    private static String typeHint(String sentence, List<DefinitionRow> rows) {
-        Map<String, String> values = new HashMap<>();
-        rows.forEach(row -> values.put(row.key(), row.value()));
-        for (DefinitionRow row : rows) {
-            DefinitionRow.Type needed = PolicyHints.typeOf(row.key(), values);
-            if (row.type() != needed && sentence.contains(ErlangText.of(row.value()))) {
-                return ". Set the type of " + row.key() + " to " + needed.word() + ".";
-            }
-        }
-        return "";
     }
 
     private PolicyForm withRows(List<DefinitionRow> changed) {

@@ -1,12 +1,9 @@
 package io.leveret.admin.policy;
 
-import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.model.definition.PolicyKeys;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
-/** The buttons below the policy form that add keys, and the type of each key's value. */
+/** The buttons below the policy form that add keys. */
 final class PolicyHints {
     private PolicyHints() {}
 
@@ -15,15 +12,6 @@ final class PolicyHints {
 
     /** A row of buttons. */
     record Group(String title, List<Hint> hints) {}
-
-    private static final Set<String> NUMBERS = Set.of(
-            PolicyKeys.HA_SYNC_BATCH_SIZE,
-            PolicyKeys.HA_MIN_IN_SYNC,
-            PolicyKeys.MESSAGE_TTL,
-            PolicyKeys.EXPIRES,
-            PolicyKeys.CONSUMER_TIMEOUT,
-            PolicyKeys.MAX_LENGTH,
-            PolicyKeys.MAX_LENGTH_BYTES);
 
     private static final Group QUEUES = new Group(
             "Queues",
@@ -80,18 +68,8 @@ final class PolicyHints {
                 .skip(isOperator ? 0 : 1)
                 .flatMap(group -> group.hints().stream())
                 .map(hint -> hint.adds().substring(0, hint.adds().indexOf('=')))
+                .distinct()
                 .toList();
-    }
-
-    /** {@code ha-params} is a number or a list, depending on {@code ha-mode}. */
-    static DefinitionRow.Type typeOf(String key, Map<String, String> others) {
-        if (key.equals(PolicyKeys.HA_PARAMS)) {
-            return "nodes".equals(others.get(PolicyKeys.HA_MODE)) ? DefinitionRow.Type.LIST : DefinitionRow.Type.NUMBER;
-        }
-        if (key.equals(PolicyKeys.HA_REPLACE_LOST)) {
-            return DefinitionRow.Type.BOOLEAN;
-        }
-        return NUMBERS.contains(key) ? DefinitionRow.Type.NUMBER : DefinitionRow.Type.STRING;
     }
 
     private static Hint key(String text, String key) {

@@ -7,7 +7,6 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
-import io.leveret.admin.web.form.DefinitionRow;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
@@ -105,6 +104,7 @@ class PolicyPages {
         }
         String wanted = fields.getOrDefault("do", "");
         if (!wanted.equals("save") && !wanted.equals("confirm")) {
+            model.addAttribute("focus", form.nextField());
             return page(new Shown(path, form, preview(path, form, frame)), frame, request, model);
         }
         String agreed = wanted.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
@@ -179,7 +179,6 @@ class PolicyPages {
         model.addAttribute("preview", shown.preview());
         model.addAttribute("groups", PolicyHints.groups(isOperator));
         model.addAttribute("keys", PolicyHints.keys(isOperator));
-        model.addAttribute("types", DefinitionRow.Type.values());
         model.addAttribute("mayChange", frame.user().has(isOperator ? Tag.ADMINISTRATOR : Tag.POLICYMAKER));
         return VIEW;
     }

@@ -1,19 +1,19 @@
 package io.leveret.admin.overview;
 
-import io.leveret.admin.fixture.FakeNode;
-import io.leveret.model.view.Rate;
-import java.util.stream.LongStream;
-import tools.jackson.databind.JsonNode;
-import io.leveret.admin.fixture.FakeCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
+import io.leveret.admin.fixture.FakeCluster;
+import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.ListenerView;
+import io.leveret.model.view.Rate;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The memory, the ports and the charts on the overview. */
@@ -67,7 +67,9 @@ class OverviewPageTest extends AdminTest {
     /** Samples at intervals of 20 seconds, the newest first. */
     private static JsonNode details(long... values) {
         return Json.tree(new Rate(
-                0, new io.leveret.model.view.Samples(1_000_000, 20_000, LongStream.of(values).boxed().toList())));
+                0,
+                new io.leveret.model.view.Samples(
+                        1_000_000, 20_000, LongStream.of(values).boxed().toList())));
     }
 
     private static ObjectNode node(String name) {

@@ -3,6 +3,10 @@ package io.leveret.admin.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.web.form.DefinitionRow;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.PolicyValidation;
+import java.lang.reflect.Field;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +16,10 @@ class PolicyFormTest {
     @Test
     void valuesAreConvertedToTheirType() {
         PolicyForm form = form(
-                row("ha-mode", "nodes", "String"),
-                row("ha-params", "rabbit1@a, rabbit2@a", "List"),
-                row("message-ttl", " 60000 ", "Number"),
-                row("ha-replace-lost", "false", "Boolean"));
+                row("ha-mode", "nodes"),
+                row("ha-params", "rabbit1@a, rabbit2@a"),
+                row("message-ttl", " 60000 "),
+                row("ha-replace-lost", "false"));
         assertThat(form.checked(false).faults()).isEmpty();
         assertThat(form.body())
                 .isEqualTo(Map.of(
@@ -38,13 +42,40 @@ class PolicyFormTest {
     }
 
     @Test
+    void everyKeyThatTakesANumberIsReadAsOneAndNoOtherIs() throws Exception {
+        for (Field constant : PolicyKeys.class.getFields()) {
+            if (constant.get(null) instanceof String key && !key.equals("ha-mode")) {
+                for (Object value : List.of(2L, "2")) {
+                    Map<String, Object> definition = new HashMap<>(Map.of("ha-mode", "exactly", "ha-params", 2L));
+                    definition.put(key, value);
+                    if (PolicyValidation.checkDefinition(definition).isEmpty()) {
+                        PolicyForm form = form(definition.entrySet().stream()
+                                .map(each -> row(each.getKey(), each.getValue().toString()))
+                                .toArray(String[][]::new));
+                        assertThat(form.body()).as(key).containsEntry("definition", definition);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void theFocusGoesToWhatIsStillMissing() {
+        assertThat(form(row("ha-mode", "all")).add("max-length=").nextField()).isEqualTo("e-v2");
+        assertThat(PolicyForm.empty("/", "all").add("ha-mode=all").nextField()).isEqualTo("e-name");
+        assertThat(form(row("ha-mode", "all")).remove(1).nextField()).isEqualTo("e-k1");
+        assertThat(form(row("ha-mode", "all")).nextField()).isEqualTo("e-save");
+    }
+
+    @Test
     void aListMayBeJson() {
-        PolicyForm form =
-                form(row("ha-mode", "nodes", "String"), row("ha-params", " ['rabbit1@a', \"rabbit2@a\",] ", "List"));
+        PolicyForm form = form(row("ha-mode", "nodes"), row("ha-params", " ['rabbit1@a', \"rabbit2@a\",] "));
         assertThat(form.checked(false).faults()).isEmpty();
         assertThat(form.body().get("definition"))
                 .isEqualTo(Map.of("ha-mode", "nodes", "ha-params", List.of("rabbit1@a", "rabbit2@a")));
-        assertThat(form(row("ha-params", "[rabbit1@a]", "List")).checked(false).faults())
+        assertThat(form(row("ha-mode", "nodes"), row("ha-params", "[rabbit1@a]"))
+                        .checked(false)
+                        .faults())
                 .extracting(PolicyForm.Fault::sentence)
                 .containsExactly("ha-params: “[rabbit1@a]” is not a JSON list: line 1, column 2: unexpected 'rabbit1', "
                         + "expected a value; a text needs quotes.");
@@ -52,10 +83,7 @@ class PolicyFormTest {
 
     @Test
     void aButtonWithHaModeReplacesOnlyMirroringKeys() {
-        PolicyForm form = form(
-                        row("ha-mode", "nodes", "String"),
-                        row("ha-params", "a, b", "List"),
-                        row("max-length", "5", "Number"))
+        PolicyForm form = form(row("ha-mode", "nodes"), row("ha-params", "a, b"), row("max-length", "5"))
                 .add("ha-mode=all; ha-sync-mode=automatic");
         assertThat(form.rows())
                 .extracting(DefinitionRow::key)
@@ -69,8 +97,7 @@ class PolicyFormTest {
 
     @Test
     void aSingleKeyIsAddedOnceWithItsType() {
-        PolicyForm form =
-                form(row("ha-mode", "all", "String")).add("message-ttl=").add("message-ttl=");
+        PolicyForm form = form(row("ha-mode", "all")).add("message-ttl=").add("message-ttl=");
         assertThat(form.rows()).extracting(DefinitionRow::key).containsExactly("ha-mode", "message-ttl", "");
         assertThat(form.rows().get(1).type()).isEqualTo(DefinitionRow.Type.NUMBER);
         assertThat(form.remove(1).rows()).extracting(DefinitionRow::key).containsExactly("message-ttl", "");
@@ -86,7 +113,7 @@ class PolicyFormTest {
                         "high",
                         List.of(
                                 DefinitionRow.of("ha-mode", "exactly", DefinitionRow.Type.STRING),
-                                DefinitionRow.of("ha-params", "two", DefinitionRow.Type.STRING)),
+                                DefinitionRow.of("ha-params", "0", DefinitionRow.Type.STRING)),
                         List.of())
                 .checked(false);
         assertThat(form.faults())
@@ -94,29 +121,26 @@ class PolicyFormTest {
                 .containsExactly("e-name", "e-pat", "e-prio", "e-v1");
         assertThat(form.fault("e-pat")).contains("missing )");
         assertThat(form.fault("e-v1")).contains("ha-mode=\"exactly\" takes an integer");
-        assertThat(form.rows().get(0).error())
-                .endsWith("takes an integer, “two” given. Set the type of ha-params to Number.");
-        assertThat(form.rows().get(1).value()).isEqualTo("two");
+        assertThat(form.rows().get(0).error()).endsWith("takes an integer, 0 given");
+        assertThat(form.rows().get(1).value()).isEqualTo("0");
     }
 
     @Test
     void valuesOfAWrongTypeAreReportedFirst() {
-        PolicyForm form = form(row("message-ttl", "soon", "Number"), row("", "5", "Number"), row("a", "b", "Boolean"))
+        PolicyForm form = form(row("message-ttl", "soon"), row("", "5"), row("ha-replace-lost", "b"))
                 .checked(false);
         assertThat(form.faults())
                 .extracting(PolicyForm.Fault::sentence)
                 .containsExactly(
                         "message-ttl: “soon” is not a number.",
                         "Row 2: a value without a key.",
-                        "a: a Boolean is true or false; “b” is neither.");
+                        "ha-replace-lost: a Boolean is true or false; “b” is neither.");
     }
 
     @Test
     void anOperatorPolicyAcceptsOnlyItsKeys() {
-        assertThat(form(row("max-length", "5", "Number")).checked(true).isFaulty())
-                .isFalse();
-        assertThat(form(row("queue-mode", "lazy", "String")).checked(true).isFaulty())
-                .isTrue();
+        assertThat(form(row("max-length", "5")).checked(true).isFaulty()).isFalse();
+        assertThat(form(row("queue-mode", "lazy")).checked(true).isFaulty()).isTrue();
     }
 
     @Test
@@ -135,12 +159,11 @@ class PolicyFormTest {
         for (int i = 0; i < rows.length; i++) {
             fields.put("key" + (i + 1), rows[i][0]);
             fields.put("value" + (i + 1), rows[i][1]);
-            fields.put("type" + (i + 1), rows[i][2]);
         }
         return PolicyForm.of(fields);
     }
 
-    private static String[] row(String key, String value, String type) {
-        return new String[] {key, value, type};
+    private static String[] row(String key, String value) {
+        return new String[] {key, value};
     }
 }

@@ -96,7 +96,10 @@ final class MigrateVerb {
         MigrationReport report = report(call, accepted(answer));
         long impossible = count(report, MigrationFinding.IMPOSSIBLE);
         if (impossible > 0) {
-            throw CtlFailure.error(CtlFailure.DATA, (impossible == 1 ? "1 object" : impossible + " objects") + " cannot move: see the result 'not possible' above. Nothing was changed.");
+            throw CtlFailure.error(
+                    CtlFailure.DATA,
+                    (impossible == 1 ? "1 object" : impossible + " objects")
+                            + " cannot move: see the result 'not possible' above. Nothing was changed.");
         }
         call.say("Everything can move. Nothing was changed.");
     }

@@ -36,7 +36,8 @@ public record ImportReport(
                 .distinct()
                 .flatMap(result -> sorted.stream()
                         .filter(each -> each.result() == result)
-                        .filter(each -> all.size() <= LISTED_MAX || !each.notes().isEmpty())
+                        .filter(each ->
+                                all.size() <= LISTED_MAX || !each.notes().isEmpty())
                         .limit(LISTED_MAX))
                 .toList();
         return new ImportReport(isImported, counts, listed, all.size() - listed.size());

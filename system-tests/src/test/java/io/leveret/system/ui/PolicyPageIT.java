@@ -58,7 +58,6 @@ class PolicyPageIT {
         operator.enters("Pattern", "^ha\\.");
         operator.enters("Key 1", "max-length");
         operator.enters("Value 1", "10");
-        operator.enters("Type 1", "Number");
         operator.clicks("Add operator policy");
         operator.reads("button[value=confirm]", "risk messages of 1 queue");
 

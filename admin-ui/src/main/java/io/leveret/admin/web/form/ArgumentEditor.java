@@ -37,14 +37,16 @@ public record ArgumentEditor(List<Group> groups) {
         }
     }
 
-    /** The rows to show: those up to the last that is filled in, and an empty one. */
+    /** The rows to show: those up to the last that is filled in, and an empty one. A known key left at String gets its type. */
     public List<DefinitionRow> rows(SubmittedForm form) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= ROWS_MAX; i++) {
+            String key = form.value("key" + i).strip();
+            DefinitionRow.Type type = DefinitionRow.Type.of(form.value("type" + i));
             rows.add(DefinitionRow.of(
-                    form.value("key" + i).strip(),
+                    key,
                     form.value("value" + i),
-                    DefinitionRow.Type.of(form.value("type" + i))));
+                    type == DefinitionRow.Type.STRING ? KnownKeys.ofArgument(key) : type));
         }
         while (rows.size() > 1
                 && rows.get(rows.size() - 1).isEmpty()
@@ -96,7 +98,7 @@ public record ArgumentEditor(List<Group> groups) {
     }
 
     /**
-     * The arguments. A known key has its own type, if the user left the type at String.
+     * The arguments.
      *
      * @throws FormFaultException if a row cannot be read
      */
@@ -113,19 +115,12 @@ public record ArgumentEditor(List<Group> groups) {
                 throw new FormFaultException("key" + i, row.key() + " is given twice. Remove one of its rows.");
             }
             try {
-                arguments.put(row.key(), withKnownType(row).parsed());
+                arguments.put(row.key(), row.parsed());
             } catch (DefinitionRow.NotThisTypeException wrong) {
                 throw new FormFaultException("value" + i, String.valueOf(wrong.getMessage()));
             }
         }
         return arguments;
-    }
-
-    private DefinitionRow withKnownType(DefinitionRow row) {
-        return hint(row.key())
-                .filter(hint -> row.type() == DefinitionRow.Type.STRING)
-                .map(hint -> DefinitionRow.of(row.key(), row.value(), hint.row().type()))
-                .orElse(row);
     }
 
     private Optional<Hint> hint(String key) {

@@ -45,7 +45,14 @@ class FormsTest extends AdminTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/queues,x-max-length,5", "/exchanges,alternate-exchange,\"5\""})
+    @CsvSource({
+        "/queues,x-max-length,5",
+        "/queues,x-max-priority,5",
+        "/queues,x-delivery-limit,5",
+        "/queues,x-quorum-initial-group-size,5",
+        "/queues,x-own,\"5\"",
+        "/exchanges,alternate-exchange,\"5\""
+    })
     void argumentsHaveTheirTypes(String path, String key, String json) throws Exception {
         client.post(path, "in=/&name=x&key1=" + key + "&value1=5&key3=own&value3=true&type3=Boolean");
         assertThat(sent()).contains("\"" + key + "\":" + json, "\"own\":true");

@@ -37,7 +37,7 @@ class BarTest extends WithoutBrowserTest {
     void theBarShowsAChangeAtOnce() throws Exception {
         logIn("guest", "pw");
         String page = get("/cluster").body();
-        assertThat(page).contains("<span>shop-eu</span>").doesNotContain("value=\"just-made\"");
+        assertThat(page).contains("Cluster</span> shop-eu</span>").doesNotContain("value=\"just-made\"");
         String token = token(page);
         NODE.on("PUT /cluster-name", request -> {
             NODE.shows("/overview", Samples.overview("renamed"));
@@ -48,7 +48,7 @@ class BarTest extends WithoutBrowserTest {
             return FakeNode.empty(201);
         });
         post("/cluster", Map.of("_csrf", token, "do", "name", "name", "renamed"));
-        assertThat(get("/queues").body()).contains("<span>renamed</span>");
+        assertThat(get("/queues").body()).contains("Cluster</span> renamed</span>");
         post("/vhosts", Map.of("_csrf", token, "name", "just-made"));
         assertThat(get("/queues").body()).contains("<option value=\"just-made\"");
     }

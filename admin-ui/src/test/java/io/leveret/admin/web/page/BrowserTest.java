@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,16 +19,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.support.ui.ExpectedConditions;
 import org.openqa.selenium.support.ui.Select;
 import org.openqa.selenium.support.ui.WebDriverWait;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the pages in a real browser. The screenshots are in target/screenshots. */
 class BrowserTest extends AdminTest {
@@ -100,6 +106,139 @@ class BrowserTest extends AdminTest {
                 .contains("ha-params: 2");
         picture("policies-saved");
         complainsOfNothing();
+    }
+
+    @Test
+    void aPolicyIsTypedAndSavedWithTheKeyboardAlone() {
+        browser.get(url("/policies"));
+        browser.findElement(By.linkText("Add a policy")).click();
+        awaitFocus("e-name");
+        type("new", Keys.TAB, "^orders", Keys.TAB, Keys.TAB, Keys.TAB);
+        type("ha-mode", Keys.TAB, "exactly", Keys.TAB, "ha-params", Keys.TAB, "2");
+        assertThat(tabsTo("Add policy")).isEqualTo(3);
+        type(Keys.ENTER);
+        await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("button[value=confirm]:focus")));
+        type(Keys.ENTER);
+        done("is saved");
+        assertThat(NODE.changes())
+                .filteredOn(change -> change.method().equals("PUT"))
+                .singleElement()
+                .satisfies(change -> assertThat(change.body()).contains("\"ha-params\":2}"));
+    }
+
+    @Test
+    void theFocusFollowsEditAndTheButtonsThatAddKeys() {
+        browser.get(url("/policies"));
+        browser.findElement(By.partialLinkText("Edit")).click();
+        awaitFocus("e-v1");
+        button("Max length").click();
+        await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector("input[value=max-length]")));
+        await().until(any -> browser.executeScript(
+                "return document.activeElement.parentElement.firstElementChild.value === 'max-length'"));
+        assertThat(tabsTo("Update policy")).isEqualTo(4);
+    }
+
+    @Test
+    void aKnownArgumentShowsItsTypeAndIsCloseToTheButton() {
+        browser.get(url("/queues"));
+        browser.findElement(By.linkText("Add a queue")).click();
+        awaitFocus("a-name");
+        browser.findElement(By.name("key1")).sendKeys("x-max-length");
+        assertThat(browser.findElement(By.name("type1")).getDomProperty("value"))
+                .isEqualTo("Number");
+        assertThat(tabsTo("Add queue")).isEqualTo(3);
+    }
+
+    @Test
+    void theRatesStayInViewBesideALongNameAndUnsynchronisedMirrors() {
+        List<ReplicaView> replicas =
+                List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2), Samples.inSync(Samples.N3));
+        ObjectNode queue = (ObjectNode) Json.tree(Samples.queue(
+                "billing.invoices.europe-west.customer-notifications.retry.30s",
+                1_234_567,
+                replicas,
+                "mirror-billing"));
+        List<JsonNode> copies = queue.findValue("replicas").valueStream().toList();
+        copies.subList(1, 3)
+                .forEach(each -> ((ObjectNode) each)
+                        .put("state", ReplicaView.State.NOT_SYNCHRONISED)
+                        .put("in_sync", false));
+        NODE.shows("/queues", List.of(queue, Samples.queues().get(2)));
+        clearCaches();
+        browser.get(url("/queues"));
+
+        assertThat(browser.findElement(By.id("queue-rows")).getText()).contains("not synchronised");
+        picture("queues-long-name");
+        assertThat(browser.executeScript("const rows = document.getElementById('queue-rows');"
+                        + " return rows.scrollWidth - rows.clientWidth"))
+                .isEqualTo(0L);
+    }
+
+    @Test
+    void theFirstQueueIsInTheUpperHalfOfAPhone() {
+        // A window cannot be as narrow as a phone.
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 390, "height", 760, "deviceScaleFactor", 1, "mobile", true));
+        try {
+            browser.get(url("/queues"));
+            picture("queues-phone");
+            assertThat(browser.findElement(By.cssSelector("#queue-rows tbody tr"))
+                            .getRect()
+                            .y)
+                    .isLessThan(380);
+        } finally {
+            browser.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+        }
+    }
+
+    @Test
+    void aLeaderIsQuieterThanAnOutage() {
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, true),
+                        Samples.node(Samples.N2, false),
+                        Samples.node(Samples.N3, false)));
+        clearCaches();
+        browser.get(url("/queues"));
+        assertThat(background("#queue-rows .copy.leader")).isEqualTo(background(".panel"));
+        assertThat(background("#queue-rows .pill.bad")).isEqualTo("rgba(161, 29, 43, 1)");
+    }
+
+    @Test
+    void theAdminMenuHasGroupsAndTheHeaderLabelsTheCluster() {
+        browser.get(url("/policies"));
+        assertThat(browser.findElements(By.cssSelector(".side [role=group]")))
+                .extracting(group -> group.getAccessibleName() + " "
+                        + group.findElements(By.tagName("a")).size())
+                .containsExactly("Access 3", "Configuration 3", "Data transfer 4", "Operations 5");
+        assertThat(browser.findElement(By.cssSelector(".bar .where")).getText()).startsWith("Cluster shop-eu");
+    }
+
+    private static String background(String selector) {
+        return browser.findElement(By.cssSelector(selector)).getCssValue("background-color");
+    }
+
+    private static WebElement focused() {
+        return browser.switchTo().activeElement();
+    }
+
+    private static void awaitFocus(String id) {
+        await().until(any -> id.equals(browser.executeScript("return document.activeElement.id")));
+    }
+
+    private static void type(CharSequence... keys) {
+        new Actions(browser).sendKeys(keys).perform();
+    }
+
+    /** Presses Tab until the button has the focus, and counts the presses. */
+    private static int tabsTo(String button) {
+        int presses = 0;
+        for (; presses < 100 && !focused().getText().equals(button); presses++) {
+            type(Keys.TAB);
+        }
+        return presses;
     }
 
     @Test

@@ -50,6 +50,7 @@ class ContrastTest {
         "warn,warn-soft,4.5",
         "bad,bad-soft,4.5",
         "bad,surface,4.5",
+        "surface,bad,4.5",
         "ink,warn-soft,4.5",
         "ink,bad-soft,4.5",
         "ink,ok-soft,4.5",

@@ -19,7 +19,8 @@ public final class MigrationReview {
 
     private static final Set<String> KNOWN_LISTENERS =
             Set.of("amqp", "amqp/ssl", "clustering", "http", "https", "http/prometheus", "https/prometheus");
-    private static final Set<String> QUORUM_KEYS_WITH_EFFECT = Set.of(PolicyKeys.DELIVERY_LIMIT, PolicyKeys.QUEUE_LEADER_LOCATOR);
+    private static final Set<String> QUORUM_KEYS_WITH_EFFECT =
+            Set.of(PolicyKeys.DELIVERY_LIMIT, PolicyKeys.QUEUE_LEADER_LOCATOR);
     private static final String NAME = "name";
     private static final String QUEUES = "queues";
 

@@ -184,7 +184,8 @@ public final class PolicyMatcher {
         List<Row> rows = new ArrayList<>(known);
         for (PolicyDefinition policy : added) {
             try {
-                Row row = new Row(policy, PolicyFaults.usablePattern(policy), isForClassicQueues(policy), new AtomicBoolean());
+                Row row = new Row(
+                        policy, PolicyFaults.usablePattern(policy), isForClassicQueues(policy), new AtomicBoolean());
                 int place = Collections.binarySearch(rows, row, Comparator.comparing(Row::policy, BEST_FIRST));
                 rows.add(place < 0 ? -place - 1 : place, row);
             } catch (IllegalArgumentException e) {

@@ -1,8 +1,5 @@
 package io.leveret.node.control.definitions;
 
-import tools.jackson.databind.node.MissingNode;
-import io.leveret.node.cluster.metadata.ClusterNode;
-import java.util.HashSet;
 import io.leveret.model.NodeName;
 import io.leveret.model.UserName;
 import io.leveret.model.view.ImportReport;
@@ -11,10 +8,12 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.control.definitions.ImportPlan.Step;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.scope.ControlScope;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * One import of definitions: first it is planned, which changes nothing, and then it may be applied. It adds and replaces
@@ -58,7 +58,7 @@ public final class DefinitionsImport {
         this.store = store;
         this.file = file;
         this.plan = plan;
-this.review = review;
+        this.review = review;
     }
 
     /** @param importer gets all permissions in new vhosts; null for nobody */

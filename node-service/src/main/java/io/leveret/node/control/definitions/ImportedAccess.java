@@ -88,7 +88,8 @@ final class ImportedAccess {
             return;
         }
         if (!PasswordHash.hasLengthOf(user.hashingAlgorithm(), user.passwordHash())) {
-            entry.note("this user cannot log in, because password_hash does not fit " + user.hashingAlgorithm() + ". Correct hashing_algorithm, or set a new password");
+            entry.note("this user cannot log in, because password_hash does not fit " + user.hashingAlgorithm()
+                    + ". Correct hashing_algorithm, or set a new password");
         } else if (user.hashingAlgorithm().equals(PasswordHash.MD5)) {
             entry.note("MD5 is weak: give this user a new password");
         }

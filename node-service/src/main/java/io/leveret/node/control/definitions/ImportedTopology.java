@@ -42,7 +42,8 @@ final class ImportedTopology {
             return;
         }
         if ("stream".equals(queue.arguments().get(TYPE))) {
-            entry.skip("Leveret does not support streams, and a queue in its place would not let consumers replay messages");
+            entry.skip(
+                    "Leveret does not support streams, and a queue in its place would not let consumers replay messages");
             return;
         }
         check(ImportedDefinitions.fault(queue));

@@ -98,7 +98,11 @@ final class PolicyComparison {
     }
 
     private static void addChoice(
-            List<String> causes, Kind kind, List<PolicyDefinition> there, @Nullable String here, QueueDefinition queue) {
+            List<String> causes,
+            Kind kind,
+            List<PolicyDefinition> there,
+            @Nullable String here,
+            QueueDefinition queue) {
         List<String> names = there.stream().map(PolicyDefinition::name).toList();
         if (names.equals(here == null ? List.of() : List.of(here))) {
             return;
@@ -138,7 +142,7 @@ final class PolicyComparison {
                         keys,
                         isQuorum ? "quorum" : "classic",
                         here.name(),
-                        isQuorum ? "classic_queues" : "quorum_queues");
+                        SourcePolicies.narrowerApplyTo(here, isQuorum));
     }
 
     /** A file does not say how many nodes its cluster had, so only named nodes and observed replicas can be missed. */
@@ -159,7 +163,8 @@ final class PolicyComparison {
             return;
         }
         int there = Math.max(
-                observed.path("members").size(), 1 + observed.path("slave_nodes").size());
+                observed.path("members").size(),
+                1 + observed.path("slave_nodes").size());
         int replicas = here.mode() == HaMode.ALL ? dataNodes.size() : Math.min(here.count(), dataNodes.size());
         if (replicas < there) {
             sentences.add("its replicas drop from " + there + " to " + replicas

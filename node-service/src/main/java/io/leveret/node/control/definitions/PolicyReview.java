@@ -1,6 +1,5 @@
 package io.leveret.node.control.definitions;
 
-import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyDefinition;
@@ -8,9 +7,9 @@ import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,8 +44,8 @@ final class PolicyReview {
             return notes;
         }
         Map<List<String>, JsonNode> live = new HashMap<>();
-        observed.forEach(each ->
-                live.put(List.of(each.path("vhost").asString(""), each.path(NAME).asString("")), each));
+        observed.forEach(each -> live.put(
+                List.of(each.path("vhost").asString(""), each.path(NAME).asString("")), each));
         Map<String, List<ImportEntry>> queues = byVhost(file.entries("queues"));
         Map<String, List<ImportEntry>> policies = byVhost(file.entries("policies"));
         Map<String, List<ImportEntry>> operatorPolicies = byVhost(file.entries("parameters").stream()
@@ -103,7 +102,7 @@ final class PolicyReview {
         Map<String, List<QueueDefinition>> byPolicy = new HashMap<>();
         Map<String, List<QueueDefinition>> byOperatorPolicy = new HashMap<>();
         image.queues(vhost).values().forEach(queue -> {
-EffectivePolicy effective = comparison.here(queue);
+            EffectivePolicy effective = comparison.here(queue);
             byPolicy.computeIfAbsent(effective.policy(), name -> new ArrayList<>())
                     .add(queue);
             byOperatorPolicy
@@ -137,7 +136,7 @@ EffectivePolicy effective = comparison.here(queue);
                                 keys,
                                 names.isEmpty() ? "those that match" : named(names),
                                 outranked == null ? "" : ", and outranks the mirroring policy '" + outranked + "'",
-                                "Set its apply-to to " + (isQuorum ? "classic_queues" : "quorum_queues")));
+                                "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, isQuorum)));
             }
         }
         return sentences.isEmpty() ? null : String.join(". ", sentences);
@@ -149,8 +148,8 @@ EffectivePolicy effective = comparison.here(queue);
             return null;
         }
         return all.values().stream()
-                .filter(other ->
-                        PolicyMatcher.isForClassicQueues(other) && other.definition().containsKey(PolicyKeys.HA_MODE))
+                .filter(other -> PolicyMatcher.isForClassicQueues(other)
+                        && other.definition().containsKey(PolicyKeys.HA_MODE))
                 .filter(other -> PolicyMatcher.BEST_FIRST.compare(policy, other) < 0)
                 .map(PolicyDefinition::name)
                 .findFirst()

@@ -86,6 +86,12 @@ final class SourcePolicies {
                 .collect(Collectors.joining(", "));
     }
 
+    /** The {@code apply-to} that keeps a policy away from the type of queue for which RabbitMQ skips it. */
+    static String narrowerApplyTo(PolicyDefinition policy, boolean isQuorum) {
+        boolean isForNeither = !unsupportedKeys(policy, !isQuorum).isEmpty();
+        return (isForNeither ? ApplyTo.STREAMS : isQuorum ? ApplyTo.CLASSIC_QUEUES : ApplyTo.QUORUM_QUEUES).word();
+    }
+
     @Nullable
     PolicyDefinition named(String name) {
         return byName.get(name);

@@ -1,7 +1,6 @@
 package io.leveret.node.control.definitions;
 
-import java.nio.file.NoSuchFileException;
-import java.nio.file.AccessDeniedException;
+import io.leveret.model.Causes;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
 import io.leveret.node.broker.definitions.Definitions;
@@ -49,11 +48,13 @@ public final class StartDefinitions {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new IOException(path + ": cannot list the definitions directory: " + cause(e));
+            throw new IOException("load_definitions: " + Causes.cannotRead(path, e));
         }
         if (files.isEmpty()) {
             // Docker mounts an empty folder in place of a file that is missing.
-            throw new IOException(path + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
+            throw new IOException(
+                    path
+                            + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
         }
         DefinitionsFile objects = new DefinitionsFile(null);
         for (Path each : files) {
@@ -70,16 +71,9 @@ public final class StartDefinitions {
         } catch (NotJsonException e) {
             throw new IOException(file + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new IOException(file + ": cannot read the definitions file: " + cause(e));
+            throw new IOException("load_definitions: " + Causes.cannotRead(file, e));
         }
         throw new IOException(file + ": a definitions file must be one JSON object, as export_definitions writes it");
-    }
-
-    private static String cause(IOException e) {
-        if (e instanceof NoSuchFileException) {
-            return "no such file. Check load_definitions";
-        }
-        return e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
     }
 
     /** Whether the definitions say who may log in. */

@@ -106,7 +106,8 @@ final class MigrationProof {
             others.forEach(each -> tell(each, "PUT", SUSPENSION));
             MigrationView view = emptyTwice(migration, isIgnoringClients);
             if (clock.nanoTime() - begin > SUSPENDED_MAX.toNanos()) {
-                throw unfinished("counting the remaining messages timed out after " + SUSPENDED_MAX.toSeconds() + " seconds");
+                throw unfinished(
+                        "counting the remaining messages timed out after " + SUSPENDED_MAX.toSeconds() + " seconds");
             }
             return end.apply(view);
         } finally {

@@ -118,13 +118,13 @@ public final class MigrationResource {
     private MigrationReport report(
             Found found, DefinitionsImage image, Map<JsonNode, String> faults, @Nullable String test) {
         DefinitionsImport planned = plan(found.definitions);
-Map<JsonNode, String> known = planned.leftOut();
+        Map<JsonNode, String> known = planned.leftOut();
         known.putAll(faults);
         List<MigrationFinding> findings = new MigrationReview(
                         found.definitions,
                         found.queues,
                         (kind, object) -> known.get(object),
-planned.policyDifferences(found.queues)::get,
+                        planned.policyDifferences(found.queues)::get,
                         name -> image.user(new UserName(name)) != null)
                 .findings(found.listeners);
         return new MigrationReport(

@@ -31,10 +31,12 @@ final class RemainderHere {
         List<String> silent = image.nodes().values().stream()
                 .filter(ClusterNode::isLive)
                 .map(node -> node.name().value())
-                .filter(name -> reports.stream().noneMatch(report -> report.node().equals(name)))
+                .filter(name ->
+                        reports.stream().noneMatch(report -> report.node().equals(name)))
                 .toList();
         if (!silent.isEmpty()) {
-            throw new MigrationException("request to " + String.join(", ", silent) + " failed or timed out. See 'leveretctl cluster_status'");
+            throw new MigrationException("request to " + String.join(", ", silent)
+                    + " failed or timed out. See 'leveretctl cluster_status'");
         }
         Map<QueueName, QueueFigures> figures = new HashMap<>();
         List<RemainingClient> clients = new ArrayList<>();

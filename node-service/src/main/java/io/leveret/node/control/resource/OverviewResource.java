@@ -1,17 +1,15 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.RabbitMq;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.UserDefinition;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import io.leveret.model.RabbitMq;
 import io.leveret.model.view.CounterSet;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.OverviewView;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeLoad;
@@ -28,11 +26,13 @@ import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.NodeTotals;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The overview of the cluster, its nodes, and requests that concern the whole cluster. */
@@ -85,12 +85,18 @@ public final class OverviewResource {
         }
         VhostName only = own.size() == 1 ? own.get(0) : null;
         Selection selection = new Selection(only, null, all.windows());
-        int queues = only == null ? image.placements().size() : image.placements(only).size();
+        int queues = only == null
+                ? image.placements().size()
+                : image.placements(only).size();
         return request.flag("recent") ? selection.withSamples(request, queues) : selection;
     }
 
     private OverviewView overview(
-            ClusterImage image, Collection<VhostName> vhosts, NodeTotals totals, List<NodeReport> reports, boolean isPlain) {
+            ClusterImage image,
+            Collection<VhostName> vhosts,
+            NodeTotals totals,
+            List<NodeReport> reports,
+            boolean isPlain) {
         ClusterView cluster = resources.cluster();
         ControlScope scope = cluster.scope();
         return new OverviewView(

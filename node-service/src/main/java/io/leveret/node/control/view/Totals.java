@@ -1,9 +1,5 @@
 package io.leveret.node.control.view;
 
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import io.leveret.node.metrics.ConsumerReport;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Count;
@@ -11,6 +7,7 @@ import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.model.view.OverviewView.QueueTotals;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.Rate;
+import io.leveret.node.metrics.ConsumerReport;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeTotals;
 import io.leveret.node.metrics.QueueReport;
@@ -19,9 +16,12 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sums of statistics. */
@@ -123,8 +123,12 @@ public final class Totals {
         return new NodeTotals(
                 totals(queues),
                 both(queues, ofChannels),
-                (int) all(reports, NodeReport::connections).filter(each -> each.user().equals(user)).count(),
-                (int) all(reports, NodeReport::channels).filter(each -> each.user().equals(user)).count(),
+                (int) all(reports, NodeReport::connections)
+                        .filter(each -> each.user().equals(user))
+                        .count(),
+                (int) all(reports, NodeReport::channels)
+                        .filter(each -> each.user().equals(user))
+                        .count(),
                 (int) all(reports, NodeReport::consumers)
                         .map(ConsumerReport::view)
                         .filter(each -> isVisible.test(each.queue().vhost()))

@@ -172,7 +172,10 @@ class DefinitionFilesTest {
     @Test
     void aStreamIsSkippedWithItsBinding() throws Exception {
         assertThat(remarks("03-quorum-and-stream"))
-                .contains("skipped: Leveret does not support streams", "skipped: no queue 'payment.log'", "max-age has no effect");
+                .contains(
+                        "skipped: Leveret does not support streams",
+                        "skipped: no queue 'payment.log'",
+                        "max-age has no effect");
         assertThat(queue("/", "payment.log")).isNull();
         assertThat(policy("/", "payment.refund").policy()).isEqualTo("quorum-limits");
         assertThat(policy("/", "payment.dead").policy()).isNull();

@@ -1,13 +1,13 @@
 package io.leveret.node.control.definitions;
 
-import static io.leveret.node.control.ControlFixture.expect;
+import static io.leveret.node.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.MigrationFinding;
 import io.leveret.model.view.MigrationReport;
-import io.leveret.node.control.ControlFixture;
-import io.leveret.node.control.ControlFixture.Reply;
+import io.leveret.node.ControlFixture;
+import io.leveret.node.ControlFixture.Reply;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -122,6 +122,8 @@ class PolicyReviewTest {
         assertThat(note(file(limited, policy("retry", "all", 0, "'delivery-limit':3")), "quorum"))
                 .contains("'ha' applies here instead of 'retry'", "ha-mode for quorum queues", "to classic_queues")
                 .endsWith("These keys differ: delivery-limit, max-length");
+        assertThat(note(file(policy("age", "all", 0, "'max-age':'1D'")), "quorum"))
+                .contains("'age' to streams");
         assertThat(note(file(HA), "quorum")).endsWith("Its settings stay the same");
         assertThat(note(file(limited.replace("to':'all", "to':'classic_queues")), "quorum"))
                 .isEmpty();
@@ -129,8 +131,9 @@ class PolicyReviewTest {
 
     @Test
     void anOperatorPolicyIsComparedToo() {
-        String file = "{'policies':[],'queues':[" + CLASSIC + "," + QUORUM + "],'parameters':[{'vhost':'v','name':'cap',"
-                + "'component':'operator_policy','value':{'pattern':'','definition':{'ha-mode':'all','max-length':5}}}]}";
+        String file =
+                "{'policies':[],'queues':[" + CLASSIC + "," + QUORUM + "],'parameters':[{'vhost':'v','name':'cap',"
+                        + "'component':'operator_policy','value':{'pattern':'','definition':{'ha-mode':'all','max-length':5}}}]}";
         assertThat(note(file, "quorum")).startsWith("operator policy 'cap' applies here, and none at the source");
         assertThat(note(file, "classic")).isEmpty();
         assertThat(imported(file, "cap")).contains("here it applies to 'quorum'");
@@ -152,14 +155,21 @@ class PolicyReviewTest {
     @Test
     void missingNodesCostMirrors() {
         String named = policy("ha", "classic_queues", 0, "'ha-mode':'nodes','ha-params':['rabbit1@localhost','r@old']");
-        assertThat(note(file(named), "classic")).startsWith("it loses its mirrors").contains("does not have: r@old.");
+        assertThat(note(file(named), "classic"))
+                .startsWith("it loses its mirrors")
+                .contains("does not have: r@old.");
         assertThat(observed(file(HA), "[{'vhost':'v','name':'classic','slave_nodes':['b','c']}]"))
                 .contains("its replicas drop from 3 to 1, the number of data nodes here. Add nodes first");
     }
 
     @Test
     void aPolicyOfThisClusterMayOutrankThoseOfTheFile() {
-        expect(201, node.ask("PUT", "/policies/v/own", "{\"pattern\":\"\",\"priority\":9,\"definition\":{\"expires\":9000}}"));
+        expect(
+                201,
+                node.ask(
+                        "PUT",
+                        "/policies/v/own",
+                        "{\"pattern\":\"\",\"priority\":9,\"definition\":{\"expires\":9000}}"));
         assertThat(note(file(HA), "classic")).contains("it loses its mirrors", "'own'", "that the source lacks");
         assertThat(note("{'queues':[" + CLASSIC + "]}", "classic")).isEmpty();
     }
