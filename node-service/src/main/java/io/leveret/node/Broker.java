@@ -3,6 +3,7 @@ package io.leveret.node;
 import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.event.DefinitionEvents;
 import io.leveret.node.cluster.features.FeatureFile;
@@ -176,6 +177,7 @@ final class Broker implements MemberCommands.OpenBroker {
                             transport,
                             replicas,
                             setAside,
+                            settings.roster().clusterId(),
                             loops,
                             clock,
                             randomness),
@@ -296,6 +298,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         if (definitions != null) {
             definitions.load(control);
+            control.timeline().changed(new TimelineEntry.Action("import", "definitions", "", String.valueOf(file)));
         }
         parts.amqp.start();
         parts.bridges.start();
@@ -426,6 +429,7 @@ final class Broker implements MemberCommands.OpenBroker {
             return;
         }
         connections().refuseForGood(STOPPING);
+        control.timeline().stopping();
         // A client that does not answer must not delay the handover of leaders.
         waitFor(connections().closeAll(STOPPING), CLIENTS_GONE_WITHIN, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSync());

@@ -98,6 +98,7 @@ final class BrokerControl {
                 config.firstStart().newVhosts(),
                 new Ports(listeners(config), parts.amqp),
                 parts.events,
+                parts.timeline,
                 config.shown(),
                 () -> certificates(config),
                 base.version(),

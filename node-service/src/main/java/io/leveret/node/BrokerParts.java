@@ -1,6 +1,7 @@
 package io.leveret.node;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.control.ControlSignature;
 import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
@@ -20,10 +21,12 @@ import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.replication.CopyCalls;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.safety.SafetyLog;
 import io.leveret.node.config.NodeConfig;
+import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.coordination.ClusterAlarms;
 import io.leveret.node.coordination.ClusterPlanner;
 import io.leveret.node.coordination.ClusterUsage;
@@ -43,6 +46,7 @@ import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.setaside.SetAside;
+import io.leveret.node.timeline.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,6 +74,7 @@ final class BrokerParts {
             PeerTransport transport,
             LocalReplicas replicas,
             SetAside setAside,
+            String clusterId,
             EventLoops loops,
             NodeClock clock,
             Randomness randomness) {}
@@ -84,6 +89,7 @@ final class BrokerParts {
     final MemoryWatch memory;
     final ClusterAlarms alarms;
     final BrokerEvents events;
+    final Timeline timeline;
     final Bridges bridges;
     final ReplicationLinks links;
     final ClusterPlanner planner = new ClusterPlanner();
@@ -138,8 +144,23 @@ final class BrokerParts {
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
         amqp.connections().publishEvents(events);
         alarms.publishEvents(events);
+        timeline = opened.add(newTimeline(faults));
+        alarms.recordIn(timeline);
         bridges = opened.add(newBridges());
         links = opened.add(new ReplicationLinks(linked));
+    }
+
+    /** It lies beside the metadata, because a node that leaves its cluster must lose both. */
+    private Timeline newTimeline(FaultHandler faults) {
+        Path file = MetadataFolder.in(base.data()).resolve("timeline");
+        PeerControl peers = new PeerControl(
+                new ControlSignature(base.config().secret()),
+                base.clock(),
+                base.randomness(),
+                base.config().isTlsRequired());
+        return new Timeline(
+                new Timeline.Dependencies(file, base.clusterId(), base.store(), peers, base.clock(), base.randomness()),
+                faults);
     }
 
     private LinkServices linkServices() {

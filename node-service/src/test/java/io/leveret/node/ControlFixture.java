@@ -59,6 +59,7 @@ import java.util.concurrent.TimeUnit;
 public final class ControlFixture implements AutoCloseable, NodeControl {
     public static final String SECRET = "a secret of enough letters";
 
+    private final SharedMetadata metadata = new SharedMetadata();
     private final RecordedFaults faults = new RecordedFaults();
     private final CloseStack opened = new CloseStack();
     private final SharedMetadata.Node store;
@@ -92,7 +93,6 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         FileJournal journal =
                 opened.add(FileJournal.open(folder.resolve("journal"), JournalSettings.small(), clock, faults));
         opened.add(loops);
-        SharedMetadata metadata = new SharedMetadata();
         store = metadata.node(name, 1, UUID.randomUUID());
         opened.add(store::close);
         NettyPeerTransport transport = opened.add(new NettyPeerTransport(
@@ -116,6 +116,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                         transport,
                         replicas,
                         setAside,
+                        "",
                         loops,
                         clock,
                         randomness),

@@ -1,5 +1,6 @@
 package io.leveret.admin.cluster;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,8 @@ public record Mutation(
 
     /** The same change with one more header. */
     public Mutation header(String name, String value) {
-        return new Mutation(verb, subject, method, path, body, Map.of(name, value));
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(name, value);
+        return new Mutation(verb, subject, method, path, body, Map.copyOf(all));
     }
 }

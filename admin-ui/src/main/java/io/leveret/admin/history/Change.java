@@ -1,6 +1,9 @@
 package io.leveret.admin.history;
 
 import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.timeline.QueueSet;
+import io.leveret.model.timeline.TimelineEntry;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
@@ -10,16 +13,21 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A change made through this admin: user, time, action, and the object before and after it as JSON. */
+/**
+ * A row of the history: the copy of an entry of the timeline, or this admin's own record of a change that it has sent. The latter
+ * stays if no node recorded the change.
+ */
 @Entity
 @Table(name = "change_made")
 public class Change {
-    private static final int VERB_CHARS_MAX = 100;
-    private static final int KIND_CHARS_MAX = 100;
-    private static final int VHOST_CHARS_MAX = 255;
-    private static final int NAME_CHARS_MAX = 2_000;
+    /** The topic of the rows that only this admin has. */
+    static final String LOCAL = "local";
 
     /** The result. A change that stays {@code STARTED} was interrupted by the end of the admin. */
     public enum Outcome {
@@ -67,23 +75,107 @@ public class Change {
 
     private @Nullable String reason;
 
-    /** Used by JPA. */
+    /** Null in the rows of release 1.0.0, as is the topic. */
+    @Column(name = "entry_id")
+    private @Nullable String entryId;
+
+    private @Nullable String topic;
+
+    @Column(nullable = false)
+    private String node = "";
+
+    @Column(name = "queues_json")
+    private @Nullable String queues;
+
+    /** {@link TimelineEntry#order}. */
+    @Column(name = "listed_at", nullable = false)
+    private Instant listedAt = Instant.EPOCH;
+
+    /** Also used by JPA. */
     protected Change() {}
 
-    Change(Instant madeAt, String userName, String via, Mutation mutation, @Nullable String before) {
+    Change(String entryId, Instant madeAt, String userName, String via, Mutation mutation, @Nullable String before) {
+        this.entryId = entryId;
+        this.topic = LOCAL;
         this.madeAt = madeAt;
+        this.listedAt = madeAt;
         this.userName = userName;
         this.via = via;
-        this.verb = cut(mutation.verb(), VERB_CHARS_MAX);
-        this.kind = cut(mutation.subject().kind(), KIND_CHARS_MAX);
-        this.vhost = cut(mutation.subject().vhost(), VHOST_CHARS_MAX);
-        this.name = cut(mutation.subject().name(), NAME_CHARS_MAX);
         this.before = before;
+        Mutation.Subject subject = mutation.subject();
+        set(new TimelineEntry.Action(mutation.verb(), subject.kind(), subject.vhost(), subject.name()));
     }
 
-    /** A name that is too long for its column must not keep a change out of the history. */
-    private static String cut(String text, int charsMax) {
-        return text.length() > charsMax ? text.substring(0, charsMax) : text;
+    private void set(TimelineEntry.Action action) {
+        verb = action.verb();
+        kind = action.kind();
+        vhost = action.vhost();
+        name = action.name();
+    }
+
+    /** Makes this row the copy of an entry. */
+    Change copy(TimelineEntry entry) {
+        entryId = entry.id();
+        topic = entry.topic();
+        madeAt = Instant.ofEpochMilli(entry.time());
+        listedAt = Instant.ofEpochMilli(entry.order());
+        userName = entry.author().user();
+        via = entry.author().via();
+        node = entry.author().node();
+        set(entry.action());
+        before = entry.result().before();
+        queues = entry.queues().isEmpty() ? null : Json.text(entry.queues());
+        Outcome known = Stream.of(Outcome.values())
+                .filter(each -> each.name().equalsIgnoreCase(entry.result().outcome()))
+                .findAny()
+                .orElse(Outcome.UNKNOWN);
+        ended(known, entry.result().reason(), entry.result().after());
+        return this;
+    }
+
+    boolean isCopy() {
+        return !node.isEmpty();
+    }
+
+    /** Of the versions that several nodes have recorded, the one that sorts first stays. */
+    boolean isReplacedBy(TimelineEntry entry) {
+        return topic != null && (!isCopy() || entry.order() < listedAt.toEpochMilli());
+    }
+
+    /** The kind is left out, because the pages of release 1.0.0 have other words for some. */
+    boolean isSameRequest(TimelineEntry entry) {
+        TimelineEntry.Action action = entry.action();
+        return userName.equals(entry.author().user())
+                && verb.equals(action.verb())
+                && name.equals(action.name())
+                && (vhost.equals(action.vhost()) || action.vhost().isEmpty());
+    }
+
+    /** Gives a row of release 1.0.0 the id of the entry for the same request. */
+    Change adopt(TimelineEntry entry) {
+        entryId = entry.id();
+        return this;
+    }
+
+    TimelineEntry entry() {
+        return new TimelineEntry(
+                entryId(),
+                listedAt.toEpochMilli(),
+                madeAt.toEpochMilli(),
+                Objects.requireNonNullElse(topic, LOCAL),
+                new TimelineEntry.Author(userName, via, node),
+                new TimelineEntry.Action(verb, kind, vhost, name),
+                new TimelineEntry.Result(
+                        outcome.name().toLowerCase(Locale.ROOT),
+                        reason == null ? null : Secrets.hiddenIn(reason),
+                        before,
+                        after),
+                queues == null ? List.of() : List.of(Json.view(Json.parse(queues), QueueSet[].class)));
+    }
+
+    /** The id in the timeline, or else the number of the row. */
+    String entryId() {
+        return entryId == null ? String.valueOf(id) : entryId;
     }
 
     void ended(Outcome how, @Nullable String why, @Nullable String afterwards) {

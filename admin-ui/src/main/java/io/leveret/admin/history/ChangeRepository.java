@@ -1,16 +1,33 @@
 package io.leveret.admin.history;
 
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.data.domain.Limit;
+import org.springframework.data.domain.Pageable;
 import org.springframework.data.jpa.repository.JpaRepository;
+import org.springframework.data.jpa.repository.Modifying;
+import org.springframework.data.jpa.repository.NativeQuery;
+import org.springframework.transaction.annotation.Transactional;
 
-/** The table of changes. */
+/** The table of changes and events. */
 interface ChangeRepository extends JpaRepository<Change, Long> {
-    List<Change> findAllByOrderByIdDesc(Limit limit);
+    List<Change> findAllBy(Pageable page);
 
-    List<Change> findByKindAndVhostAndNameOrderByIdDesc(String kind, String vhost, String name, Limit limit);
+    List<Change> findByKind(String kind, Pageable page);
 
-    Optional<Change> findFirstByKindAndVhostAndNameAndVerbAndOutcomeOrderByIdDesc(
-            String kind, String vhost, String name, String verb, Change.Outcome outcome);
+    List<Change> findByKindAndVhostAndName(String kind, String vhost, String name, Pageable page);
+
+    Optional<Change> findByEntryId(String entryId);
+
+    List<Change> findByEntryIdIn(Collection<String> entryIds);
+
+    List<Change> findByEntryIdIsNullAndMadeAtBetweenOrderById(Instant from, Instant to);
+
+    /** Plain SQL, as in {@link StatisticsRepository}. */
+    @Modifying
+    @Transactional
+    @NativeQuery("delete from change_made where topic = :topic and listed_at <= (select listed_at from change_made"
+            + " where topic = :topic order by listed_at desc offset :kept rows fetch first 1 row only)")
+    void keepNewest(String topic, int kept);
 }

@@ -5,6 +5,10 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.admin.web.text.RefusalTexts;
+import io.leveret.model.timeline.QueueSet;
+import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.model.timeline.TimelineText;
+import io.leveret.model.view.TimelineView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +17,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
-/** A change as a row of the history, with the keys that differ. */
-public record ChangeRow(Change change) {
+/**
+ * A change or an event as a row of the history, with the keys that differ.
+ *
+ * @param entry the part of it that the reader may see
+ */
+public record ChangeRow(Change change, TimelineEntry entry) {
+    ChangeRow(Change change) {
+        this(change, change.entry());
+    }
+
     /** A key whose value differs; a missing value is empty. */
     public record Difference(String key, String before, String after) {}
 
@@ -26,12 +39,45 @@ public record ChangeRow(Change change) {
     }
 
     public String who() {
-        return change.userName() + (change.via().equals("api") ? ", by API" : "");
+        return switch (change.via()) {
+            case TimelineEntry.Author.API -> change.userName() + ", by API";
+            case TimelineEntry.Author.CLI -> "CLI on " + entry.author().node();
+            case TimelineEntry.Author.NODE -> "the cluster";
+            default -> change.userName();
+        };
     }
 
     public String what() {
-        return change.verb() + " " + change.kind() + " " + change.name()
-                + (change.vhost().isEmpty() || change.kind().equals("vhost") ? "" : " in " + change.vhost());
+        return TimelineText.summary(entry);
+    }
+
+    /** An event has no outcome. */
+    public boolean isEvent() {
+        return entry.topic().equals(TimelineEntry.CLUSTER);
+    }
+
+    /** A line for each set of queues. */
+    public List<String> queues() {
+        return entry.queues().stream().map(ChangeRow::line).toList();
+    }
+
+    private static String line(QueueSet set) {
+        String line = QueueSet.text(set.effect(), set.count())
+                + (set.vhost().isEmpty() ? " in other vhosts" : " in " + set.vhost());
+        int more = set.count() - set.names().size();
+        return set.names().isEmpty()
+                ? line
+                : line + ": " + String.join(", ", set.names())
+                        + (more > 0 ? " and " + Formats.number(more) + " more" : "");
+    }
+
+    TimelineView view() {
+        return TimelineView.of(entry, shown(change.before()), shown(change.after()));
+    }
+
+    private static @Nullable Object shown(@Nullable String json) {
+        String hidden = Secrets.hiddenInJson(json);
+        return hidden == null ? null : Json.parse(hidden);
     }
 
     public Pill outcome() {
@@ -58,7 +104,10 @@ public record ChangeRow(Change change) {
 
     /** Only policies can be restored. Other objects have messages or passwords, which the history does not store. */
     public boolean mayRollBack() {
-        return isDone() && POLICIES.contains(change.kind()) && !differences().isEmpty();
+        return isDone()
+                && POLICIES.contains(change.kind())
+                && !TimelineEntry.Result.NOT_STORED.equals(change.before())
+                && !differences().isEmpty();
     }
 
     /** The policy before this change. */
@@ -79,6 +128,9 @@ public record ChangeRow(Change change) {
 
     /** Every key whose value differs before and after. The definition of a policy is compared key by key. */
     public List<Difference> differences() {
+        if (!isDone()) {
+            return List.of();
+        }
         Map<String, Object> before = flat(change.before());
         Map<String, Object> after = flat(change.after());
         Set<String> keys = new TreeSet<>(before.keySet());
@@ -96,7 +148,12 @@ public record ChangeRow(Change change) {
 
     private static Map<String, Object> flat(@Nullable String json) {
         Map<String, Object> flat = new TreeMap<>();
-        Json.object(Secrets.hiddenInJson(json)).forEach((key, value) -> {
+        JsonNode state = Json.parse(Objects.requireNonNullElse(Secrets.hiddenInJson(json), "{}"));
+        // Limits and topic permissions are lists.
+        if (state.isArray() && state.size() > 1) {
+            return Map.of("all", state.toString());
+        }
+        Json.object((state.isArray() ? state.path(0) : state).toString()).forEach((key, value) -> {
             if (value instanceof Map<?, ?> inner && key.equals("definition")) {
                 inner.forEach((innerKey, innerValue) -> flat.put(String.valueOf(innerKey), innerValue));
             } else if (!key.equals("vhost") && !key.equals("name")) {

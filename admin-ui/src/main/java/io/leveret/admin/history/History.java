@@ -1,39 +1,86 @@
 package io.leveret.admin.history;
 
+import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.page.DeletionLog;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.springframework.dao.DataAccessException;
-import org.springframework.data.domain.Limit;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.Pageable;
+import org.springframework.data.domain.Sort;
 import org.springframework.stereotype.Component;
 
-/** Reads the recorded changes, for the management UI. */
+/** Reads the changes and events. It first fetches what is new, so that every admin gives the same answer. */
 @Component
 public class History implements DeletionLog {
+    private static final Sort NEWEST_FIRST = Sort.by(Sort.Direction.DESC, "listedAt", "id");
+    private static final int ROWS_PER_READ = 1_000;
+
     private final ChangeRepository changes;
+    private final TimelineCopy copy;
 
-    History(ChangeRepository changes) {
+    History(ChangeRepository changes, TimelineCopy copy) {
         this.changes = changes;
+        this.copy = copy;
     }
 
-    /** The last changes, the newest first. */
+    /** All objects if {@code kind} is empty, and otherwise all of that kind if {@code name} is empty. */
+    record Selection(String kind, String vhost, String name) {}
+
+    /** @param isCurrent false if no node has confirmed that there is nothing newer */
+    record Listing(List<ChangeRow> rows, boolean isCurrent) {}
+
+    /** The last rows, the newest first, as an administrator may see them. */
     public List<ChangeRow> newest(int count) {
-        return changes.findAllByOrderByIdDesc(Limit.of(count)).stream()
+        copy.catchUp();
+        return changes.findAllBy(PageRequest.of(0, count, NEWEST_FIRST)).stream()
                 .map(ChangeRow::new)
                 .toList();
     }
 
-    /** The last changes of one object, the newest first. */
-    public List<ChangeRow> of(String kind, String vhost, String name, int count) {
-        return changes.findByKindAndVhostAndNameOrderByIdDesc(kind, vhost, name, Limit.of(count)).stream()
-                .map(ChangeRow::new)
-                .toList();
+    /** The last rows that the user may see, the newest first. */
+    Listing seenBy(SignedInUser user, Selection selection, int count) {
+        boolean isCurrent = copy.catchUp();
+        List<ChangeRow> rows = new ArrayList<>();
+        Set<Long> seen = new HashSet<>();
+        Pageable page = PageRequest.of(0, user.isAdministrator() ? count : ROWS_PER_READ, NEWEST_FIRST);
+        for (boolean hasMore = true; hasMore && rows.size() < count; page = page.next()) {
+            List<Change> read = read(selection, page);
+            // A new row moves the others into the next page.
+            read.stream()
+                    .filter(each -> seen.add(each.id()))
+                    .forEach(each ->
+                            Audience.part(each.entry(), user).ifPresent(part -> rows.add(new ChangeRow(each, part))));
+            hasMore = read.size() == page.getPageSize();
+        }
+        return new Listing(rows.stream().limit(count).toList(), isCurrent);
+    }
+
+    private List<Change> read(Selection selection, Pageable page) {
+        if (selection.kind().isEmpty()) {
+            return changes.findAllBy(page);
+        }
+        return selection.name().isEmpty()
+                ? changes.findByKind(selection.kind(), page)
+                : changes.findByKindAndVhostAndName(selection.kind(), selection.vhost(), selection.name(), page);
+    }
+
+    /** @param id that of the timeline's entry, or the number of a row of this admin */
+    Optional<ChangeRow> byId(String id) {
+        copy.catchUp();
+        return (id.matches("[0-9]{1,18}") ? changes.findById(Long.parseLong(id)) : changes.findByEntryId(id))
+                .map(ChangeRow::new);
     }
 
     @Override
     public Optional<String> lastDeletion(String kind, String vhost, String name) {
+        copy.catchUp();
         try {
-            return of(kind, vhost, name, 1).stream()
+            return changes.findByKindAndVhostAndName(kind, vhost, name, PageRequest.of(0, 1, NEWEST_FIRST)).stream()
+                    .map(ChangeRow::new)
                     .filter(row -> row.isDone() && row.change().verb().equals("delete"))
                     .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".")
                     .findFirst();

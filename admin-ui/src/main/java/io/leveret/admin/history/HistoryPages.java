@@ -10,9 +10,7 @@ import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Json;
 import io.leveret.admin.web.text.RefusalTexts;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -21,22 +19,16 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; History: lists the changes with their differences. */
+/** Admin &gt; History: lists the timeline. */
 @Page
 class HistoryPages {
     private static final int SHOWN = 200;
 
-    /** The kinds of objects that every user of their virtual host may see. */
-    private static final Set<String> SEEN_BY_ALL =
-            Set.of("queue", "exchange", "binding", "policy", "operator policy", "vhost", "vhost limit");
-
     private final History history;
-    private final ChangeRepository changes;
     private final BrokerCommands commands;
 
-    HistoryPages(History history, ChangeRepository changes, BrokerCommands commands) {
+    HistoryPages(History history, BrokerCommands commands) {
         this.history = history;
-        this.changes = changes;
         this.commands = commands;
     }
 
@@ -47,20 +39,20 @@ class HistoryPages {
             @RequestParam(defaultValue = "") String name,
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        List<ChangeRow> rows = kind.isEmpty() ? history.newest(SHOWN) : history.of(kind, vhost, name, SHOWN);
-        model.addAttribute(
-                "rows", rows.stream().filter(row -> isVisible(row, frame)).toList());
+        History.Listing listing = history.seenBy(frame.user(), new History.Selection(kind, vhost, name), SHOWN);
+        model.addAttribute("rows", listing.rows());
+        model.addAttribute("isCurrent", listing.isCurrent());
         model.addAttribute("object", kind.isEmpty() ? "" : kind + " " + name + (vhost.isEmpty() ? "" : " in " + vhost));
         return "history/list";
     }
 
     /**
-     * Sets a policy back to what it was before a change in this admin's history, without a question. It is for scripts:
+     * Sets a policy back to what it was before a change, without a question. It is for scripts:
      * the buttons carry a {@link PolicyVersion}.
      */
     @PostMapping("/history/{id}/undo")
-    String undo(@PathVariable long id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {
-        ChangeRow row = changes.findById(id).map(ChangeRow::new).orElse(null);
+    String undo(@PathVariable String id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {
+        ChangeRow row = history.byId(id).orElse(null);
         if (row == null || !row.mayRollBack()) {
             flash.addFlashAttribute(
                     "refused", "Change " + id + " is not a completed change of a policy in this history.");
@@ -86,16 +78,5 @@ class HistoryPages {
                     "refused", RefusalTexts.inWords(refused.error().reason()));
         }
         return "redirect:" + row.objectLink();
-    }
-
-    /** Whether the user may see the object itself, in the HTTP API and the other pages. */
-    private static boolean isVisible(ChangeRow row, PageFrame frame) {
-        String kind = row.change().kind();
-        String vhost = row.change().vhost();
-        return frame.isAdministrator()
-                || (!vhost.isEmpty()
-                        && frame.user().maySee(vhost)
-                        && (SEEN_BY_ALL.contains(kind)
-                                || (kind.endsWith(" parameter") && frame.user().has(Tag.POLICYMAKER))));
     }
 }

@@ -11,18 +11,22 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.admin.cluster.NodeClient;
 import io.leveret.admin.cluster.UnknownOutcomeException;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.timeline.TimelineEntry;
 import java.time.Clock;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.annotation.Primary;
 import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
+import org.springframework.transaction.TransactionException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Records every change in the history: once before it is sent, and once with its result.
+ * Notes every change in the history: once before it is sent, and once with its result. So there is a row even if no node
+ * records the change, because none is reached, or it runs release 1.0.0.
  *
  * <p>A failure of the history's database must not stop an operator. The change is then made without a record, and the
  * log says so.
@@ -37,12 +41,11 @@ class RecordedCommands implements BrokerCommands {
 
     private final NodeClient nodes;
     private final List<ClusterCache> caches;
-    private final ChangeRepository changes;
+    private final ChangeTable changes;
     private final Caller caller;
     private final Clock clock;
 
-    RecordedCommands(
-            NodeClient nodes, List<ClusterCache> caches, ChangeRepository changes, Caller caller, Clock clock) {
+    RecordedCommands(NodeClient nodes, List<ClusterCache> caches, ChangeTable changes, Caller caller, Clock clock) {
         this.nodes = nodes;
         this.caches = List.copyOf(caches);
         this.changes = changes;
@@ -52,10 +55,12 @@ class RecordedCommands implements BrokerCommands {
 
     @Override
     public CommandAnswer apply(Mutation mutation) {
-        Change change =
-                saved(new Change(clock.instant(), caller.name(), caller.via(), mutation, present(mutation)), mutation);
+        String id = UUID.randomUUID().toString();
+        Change change = saved(
+                new Change(id, clock.instant(), caller.name(), caller.via(), mutation, present(mutation)), mutation);
         try {
-            CommandAnswer answer = sent(mutation);
+            CommandAnswer answer =
+                    sent(mutation.header(TimelineEntry.ID_HEADER, id).header(TimelineEntry.VIA_HEADER, caller.via()));
             ended(change, Change.Outcome.DONE, null, present(mutation));
             return answer;
         } catch (BrokerRefusedException refused) {
@@ -79,7 +84,7 @@ class RecordedCommands implements BrokerCommands {
         }
     }
 
-    /** The current definition of the object; null when it does not exist, cannot be read, or is too large to store. */
+    /** The current definition of the object; null when it does not exist. */
     private @Nullable String present(Mutation mutation) {
         ControlPath readable = mutation.subject().readable();
         if (readable == null) {
@@ -89,20 +94,23 @@ class RecordedCommands implements BrokerCommands {
             JsonNode object = nodes.getIfSmall(readable.withoutStatistics(), JSON_CHARS_MAX)
                     .orElse(null);
             if (object == null) {
-                return null;
+                return TimelineEntry.Result.NOT_STORED;
             }
             Secrets.hideIn(object);
             String text = object.toString();
-            return text.length() > JSON_CHARS_MAX ? null : text;
-        } catch (BrokerRefusedException | BrokerUnavailableException absent) {
+            return text.length() > JSON_CHARS_MAX ? TimelineEntry.Result.NOT_STORED : text;
+        } catch (BrokerRefusedException absent) {
             return null;
+        } catch (BrokerUnavailableException unknown) {
+            return TimelineEntry.Result.NOT_STORED;
         }
     }
 
     private @Nullable Change saved(Change change, Mutation mutation) {
         try {
-            return changes.save(change);
-        } catch (DataAccessException broken) {
+            changes.begin(change);
+            return change;
+        } catch (DataAccessException | TransactionException broken) {
             LOG.error(
                     "The history database has failed. This change is not recorded: {} {} {}",
                     mutation.verb(),
@@ -118,10 +126,10 @@ class RecordedCommands implements BrokerCommands {
         if (change == null) {
             return;
         }
-        change.ended(outcome, reason == null ? null : cut(Secrets.hiddenIn(reason)), after);
+        String shown = reason == null ? null : cut(Secrets.hiddenIn(reason));
         try {
-            changes.save(change);
-        } catch (DataAccessException broken) {
+            changes.end(change.entryId(), row -> row.ended(outcome, shown, after));
+        } catch (DataAccessException | TransactionException broken) {
             LOG.error(
                     "The history database has failed. The result of a change is not recorded: {} {}",
                     outcome,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.data.domain.Limit;
+import org.springframework.data.domain.Sort;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextHolder;
 
@@ -102,6 +102,6 @@ class RecordedCommandsTest extends AdminTest {
     }
 
     private Change newest() {
-        return changes.findAllByOrderByIdDesc(Limit.of(1)).get(0);
+        return changes.findAll(Sort.by("id").descending()).get(0);
     }
 }

@@ -34,6 +34,7 @@ public final class Verbs {
                     QueueVerbs.all(),
                     QuorumVerbs.all(),
                     SafetyVerbs.all(),
+                    TimelineVerbs.all(),
                     SetAsideVerbs.all(),
                     ShovelVerbs.all(),
                     StandbyVerbs.all(),

@@ -32,6 +32,7 @@ import io.leveret.node.control.resource.PermissionResource;
 import io.leveret.node.control.resource.PolicyResource;
 import io.leveret.node.control.resource.QueueListResource;
 import io.leveret.node.control.resource.QueueResource;
+import io.leveret.node.control.resource.RecordedRoutes;
 import io.leveret.node.control.resource.ResetResource;
 import io.leveret.node.control.resource.Resources;
 import io.leveret.node.control.resource.SafetyResource;
@@ -39,6 +40,7 @@ import io.leveret.node.control.resource.SetAsideResource;
 import io.leveret.node.control.resource.ShovelResource;
 import io.leveret.node.control.resource.StandbyResource;
 import io.leveret.node.control.resource.TailResource;
+import io.leveret.node.control.resource.TimelineResource;
 import io.leveret.node.control.resource.TopologyResource;
 import io.leveret.node.control.resource.UserResource;
 import io.leveret.node.control.resource.VhostResource;
@@ -63,7 +65,8 @@ public final class ControlApi {
         byte[] name = new byte[RECEIVER_BYTES];
         randomness.fill(name);
         RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name), tls);
-        return new ControlServlet(guard, routes(resources, clock), RequestMemory.ofThisProcess());
+        return new ControlServlet(
+                guard, RecordedRoutes.of(routes(resources, clock), resources), RequestMemory.ofThisProcess());
     }
 
     static Routes routes(Resources resources, NodeClock clock) {
@@ -78,6 +81,7 @@ public final class ControlApi {
         new MemberResource(resources).addTo(routes);
         new FeatureResource(resources).addTo(routes);
         new SafetyResource(resources).addTo(routes);
+        new TimelineResource(resources).addTo(routes);
         new HealthResource(resources, clock).addTo(routes);
         new ConnectionResource(resources).addTo(routes);
         new QueueResource(resources).addTo(routes);

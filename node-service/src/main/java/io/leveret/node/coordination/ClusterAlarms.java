@@ -1,6 +1,7 @@
 package io.leveret.node.coordination;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.timeline.ClusterEvent;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.cluster.peer.PeerClass;
@@ -12,6 +13,7 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.placement.Liveness;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.timeline.Timeline;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +42,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     private final List<Runnable> suspensionListeners = new CopyOnWriteArrayList<>();
     private volatile Set<NodeName> suspended = Set.of();
     private volatile @Nullable BrokerEvents events;
+    private volatile @Nullable Timeline timeline;
 
     public ClusterAlarms(
             NodeName self, SerialExecutor executor, ConnectionRegistry connections, LocalReplicas replicas) {
@@ -96,9 +99,23 @@ public final class ClusterAlarms implements PeerService, PeerListener {
         events = to;
     }
 
+    /** From now on the timeline has the alarms of this node. Called before there are any. */
+    public void recordIn(Timeline to) {
+        timeline = to;
+    }
+
     private void changed(int alarm, boolean isOn) {
         boolean isChange = (board.of(self) & alarm) != 0 != isOn;
         board.change(self, alarm, isOn);
+        Timeline recorder = timeline;
+        if (isChange && recorder != null) {
+            recorder.alarm(
+                    switch (alarm) {
+                        case AlarmBoard.MEMORY -> isOn ? ClusterEvent.MEMORY_ALARM : ClusterEvent.MEMORY_CLEARED;
+                        case AlarmBoard.DISK -> isOn ? ClusterEvent.DISK_ALARM : ClusterEvent.DISK_CLEARED;
+                        default -> isOn ? ClusterEvent.SUSPENDED : ClusterEvent.RESUMED;
+                    });
+        }
         BrokerEvents to = events;
         if (isChange && to != null && alarm != AlarmBoard.SUSPENDED && to.areWanted()) {
             String source = alarm == AlarmBoard.MEMORY ? "memory" : "disk";

@@ -164,6 +164,7 @@ class PeersTest {
                 null,
                 new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false),
                 null,
+                null,
                 Map.of(),
                 List::of,
                 "1",

@@ -309,10 +309,21 @@ public final class Cluster extends BrokerCluster {
         awaitReady("admin", LOOPBACK, adminPort);
     }
 
+    /** Starts a second admin, which asks only this node, and waits until it is ready. The caller ends the process. */
+    public Process startOtherAdmin(int port, int asked) throws IOException {
+        launchAdmin("other-admin", port, IntStream.of(asked));
+        awaitReady("other-admin", LOOPBACK, port);
+        return process("other-admin");
+    }
+
     private void launchAdmin(IntStream asked) throws IOException {
+        launchAdmin("admin", adminPort, asked);
+    }
+
+    private void launchAdmin(String name, int port, IntStream asked) throws IOException {
         Map<String, String> environment = new HashMap<>();
-        environment.put("LEVERET_ADMIN_PORT", String.valueOf(adminPort));
-        environment.put("LEVERET_DATA", folder().resolve("admin").toString());
+        environment.put("LEVERET_ADMIN_PORT", String.valueOf(port));
+        environment.put("LEVERET_DATA", folder().resolve(name).toString());
         environment.put(
                 "LEVERET_NODES",
                 String.join(
@@ -320,7 +331,7 @@ public final class Cluster extends BrokerCluster {
                         asked.mapToObj(node -> host(node) + ":" + controlPort(node))
                                 .toList()));
         environment.put("LEVERET_JAR", Programs.admin(programs));
-        run("admin", List.of(), "bin/run-admin", environment);
+        run(name, List.of(), "bin/run-admin", environment);
     }
 
     private void run(String name, List<String> prefix, String script, Map<String, String> environment)

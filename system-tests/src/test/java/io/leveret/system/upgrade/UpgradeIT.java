@@ -188,6 +188,9 @@ class UpgradeIT {
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);
+        // An old CLI and an old admin at a new node, and a new admin at an old node.
+        assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
+                .containsOnlyOnce("save vhost through1", "save policy through1 in /", "save policy through3 in /");
     }
 
     private void expectTools(Path release, int node) throws Exception {

@@ -3,16 +3,14 @@ package io.leveret.admin.web.form;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
-import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.FlashMap;
 import org.springframework.web.servlet.support.SessionFlashMapManager;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Keeps the message "done" or "refused" for the page after a redirect, also when its path has an encoded slash. Spring
+ * Keeps values in the session for the page after a redirect, also when its path has an encoded slash. Spring
  * stores the decoded path, so this class decodes the path of the request before it compares them.
  */
-@Component("flashMapManager")
 final class EncodedFlashMaps extends SessionFlashMapManager {
     @Override
     protected boolean isFlashMapForRequest(FlashMap flashMap, HttpServletRequest request) {
@@ -20,7 +18,7 @@ final class EncodedFlashMaps extends SessionFlashMapManager {
         return expected == null || expected.equals(decoded(request.getRequestURI()));
     }
 
-    private static @Nullable String decoded(@Nullable String path) {
+    static @Nullable String decoded(@Nullable String path) {
         return path == null ? null : UriUtils.decode(path, StandardCharsets.UTF_8);
     }
 }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * Removes passwords from the values of parameters: those in URIs, as shovels and upstreams have them, and fields that are
  * named so. Pure.
  */
-final class Secrets {
+public final class Secrets {
     private static final String HIDDEN = "(hidden)";
 
     private Secrets() {}
 
     /** The same JSON value without passwords. */
-    static @Nullable Object hiddenIn(@Nullable Object value) {
+    public static @Nullable Object hiddenIn(@Nullable Object value) {
         if (value instanceof String text) {
             return UriPasswords.hiddenIn(text, HIDDEN);
         } else if (value instanceof List<?> list) {

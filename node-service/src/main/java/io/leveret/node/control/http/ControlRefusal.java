@@ -4,6 +4,7 @@ import io.leveret.node.broker.auth.AccessRefusedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** An exception that is answered with an HTTP error. */
 public final class ControlRefusal extends RuntimeException {
@@ -46,6 +47,17 @@ public final class ControlRefusal extends RuntimeException {
 
     static ControlRefusal of(AccessRefusedException refused) {
         return refused.isPassive() ? badRequest(String.valueOf(refused.getMessage())) : accessRefused();
+    }
+
+    /** The refusal that an exception of a handler stands for; null for a fault of ours. */
+    public static @Nullable ControlRefusal in(RuntimeException thrown) {
+        if (thrown instanceof ControlRefusal refusal) {
+            return refusal;
+        } else if (thrown instanceof AccessRefusedException refused) {
+            return of(refused);
+        }
+        // Names and definitions refuse wrong values in this way, with a sentence for the user.
+        return thrown instanceof IllegalArgumentException ? badRequest(String.valueOf(thrown.getMessage())) : null;
     }
 
     /** Nothing was changed, so the client may ask another node. */

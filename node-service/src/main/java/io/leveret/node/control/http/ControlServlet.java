@@ -5,7 +5,7 @@ import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
-import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.model.timeline.TimelineEntry;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -72,15 +73,12 @@ public final class ControlServlet extends HttpServlet {
                     e.status() == Receivers.MISDIRECTED
                             ? guard.introduction(header(request, ControlSignature.NONCE_HEADER))
                             : Map.of());
-        } catch (AccessRefusedException e) {
-            ControlRefusal refusal = ControlRefusal.of(e);
-            return new Answer(refusal.status(), refusal.body(), Map.of());
-        } catch (IllegalArgumentException e) {
-            // Names and definitions refuse wrong values in this way, with a sentence for the user.
-            LOG.debug("refused {} {}", request.getMethod(), request.getRequestURI(), e);
-            ControlRefusal refusal = ControlRefusal.badRequest(String.valueOf(e.getMessage()));
-            return new Answer(refusal.status(), refusal.body(), Map.of());
         } catch (RuntimeException e) {
+            ControlRefusal refusal = ControlRefusal.in(e);
+            if (refusal != null) {
+                LOG.debug("refused {} {}", request.getMethod(), request.getRequestURI(), e);
+                return new Answer(refusal.status(), refusal.body(), Map.of());
+            }
             LOG.error("control API request {} {} failed", request.getMethod(), request.getRequestURI(), e);
             return new Answer(500, new ApiError("internal_error", e.toString()), Map.of());
         }
@@ -143,7 +141,10 @@ public final class ControlServlet extends HttpServlet {
 
     private static Map<String, String> headers(HttpServletRequest request) {
         String reason = request.getHeader("X-Reason");
-        return reason == null ? Map.of() : Map.of("x-reason", reason);
+        Map<String, String> headers = new HashMap<>(reason == null ? Map.of() : Map.of("x-reason", reason));
+        headers.put(TimelineEntry.ID_HEADER, header(request, TimelineEntry.ID_HEADER));
+        headers.put(TimelineEntry.VIA_HEADER, header(request, TimelineEntry.VIA_HEADER));
+        return headers;
     }
 
     private static @Nullable UserName user(String header) {

@@ -7,12 +7,14 @@ import io.leveret.model.control.ControlRequest;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.HttpTransport;
 import io.leveret.model.control.SignedClient;
+import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -20,6 +22,9 @@ import java.util.concurrent.CompletionStage;
 public final class PeerControl {
     private static final Duration CONNECT = Duration.ofSeconds(2);
     private static final Duration ANSWER = Duration.ofSeconds(15);
+
+    /** The timeline has a forwarded request from the node that got it first. */
+    private static final Map<String, String> FROM_NODE = Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
 
     private final SignedClient client;
     private final Duration timeout;
@@ -58,7 +63,10 @@ public final class PeerControl {
     }
 
     private CompletionStage<PeerAnswer> send(String target, String address, String method, String path, byte[] body) {
-        return client.sendAsync(ControlRequest.of(address, method, "/control" + path, body, timeout), transport)
+        return client.sendAsync(
+                        ControlRequest.of(address, method, "/control" + path, body, timeout)
+                                .withHeaders(FROM_NODE),
+                        transport)
                 .thenApply(response -> new PeerAnswer(response.status(), response.body()))
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(named(target, Causes.unwrap(thrown))));
     }

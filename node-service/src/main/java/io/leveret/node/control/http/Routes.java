@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The handlers by method and path. Built once, then read by any thread. */
@@ -22,6 +23,10 @@ public final class Routes {
 
     /** A row of the table. */
     private record Route(String method, List<String> pattern, Handler handler) {
+        String name() {
+            return method + " " + String.join("/", pattern);
+        }
+
         @Nullable
         Map<String, String> parts(List<String> path) {
             if (path.size() != pattern.size()) {
@@ -56,11 +61,17 @@ public final class Routes {
         });
     }
 
+    /** The same routes, each with the handler that the function makes of its {@linkplain #names name} and its handler. */
+    public Routes wrapped(BiFunction<String, Handler, Handler> wrapper) {
+        Routes wrapped = new Routes();
+        all.forEach(each ->
+                wrapped.all.add(new Route(each.method(), each.pattern(), wrapper.apply(each.name(), each.handler()))));
+        return wrapped;
+    }
+
     /** The method and path of every route, such as {@code PUT queues/{vhost}/{queue}}. */
     public List<String> names() {
-        return all.stream()
-                .map(route -> route.method() + " " + String.join("/", route.pattern()))
-                .toList();
+        return all.stream().map(Route::name).toList();
     }
 
     /**

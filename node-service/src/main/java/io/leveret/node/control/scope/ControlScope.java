@@ -20,6 +20,7 @@ import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.timeline.Timeline;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,6 +59,7 @@ public record ControlScope(
         NewVhosts newVhosts,
         Listeners listeners,
         BrokerEvents events,
+        Timeline timeline,
         Map<String, String> settings,
         ListenerCertificates.Source certificates,
         String version,

@@ -1,0 +1,48 @@
+package io.leveret.admin.history;
+
+import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.web.api.Api;
+import io.leveret.admin.web.api.ApiProblem;
+import io.leveret.model.view.TimelineView;
+import java.util.List;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+
+/** The timeline in the HTTP API. */
+@Api
+class TimelineApi {
+    /** Set when no node has confirmed that the admin's copy is current. */
+    private static final String STALE_HEADER = "Leveret-Stale";
+
+    private final History history;
+
+    TimelineApi(History history) {
+        this.history = history;
+    }
+
+    @GetMapping("/timeline")
+    ResponseEntity<Object> list(
+            @RequestParam(defaultValue = "") String kind,
+            @RequestParam(defaultValue = "") String vhost,
+            @RequestParam(defaultValue = "") String name,
+            @RequestParam(defaultValue = "200") String last,
+            SignedInUser user) {
+        if ((kind.isEmpty() && !name.isEmpty()) || (name.isEmpty() && !vhost.isEmpty())) {
+            throw ApiProblem.badRequest("'vhost' needs 'name', and 'name' needs 'kind'");
+        }
+        History.Listing listing = history.seenBy(user, new History.Selection(kind, vhost, name), count(last));
+        List<TimelineView> views = listing.rows().stream().map(ChangeRow::view).toList();
+        return listing.isCurrent()
+                ? ResponseEntity.ok(views)
+                : ResponseEntity.ok().header(STALE_HEADER, "true").body(views);
+    }
+
+    private static int count(String last) {
+        try {
+            return TimelineView.last(last);
+        } catch (IllegalArgumentException wrong) {
+            throw ApiProblem.badRequest(String.valueOf(wrong.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Listing;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+
+/** The command timeline. */
+final class TimelineVerbs {
+    private static final String LAST = "50";
+    private static final List<String> COLUMNS = List.of("time", "user", "via", "summary", "outcome", "reason");
+
+    private TimelineVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(Verb.of(
+                        "timeline",
+                        Group.CLUSTER,
+                        "Lists the latest changes and events of the cluster, the newest last",
+                        TimelineVerbs::list)
+                .withOptions(
+                        Option.value("--last", "<count>", "How many entries to list; " + LAST + " by default"),
+                        Option.value(
+                                "--kind", "<kind>", "Lists only one kind of object, such as policy, user or node")));
+    }
+
+    private static void list(Call call) {
+        String query = "last=" + PercentEncoding.encode(call.options().getOrDefault("last", LAST)) + "&kind="
+                + PercentEncoding.encode(call.options().getOrDefault("kind", ""));
+        ControlClient.Answer answer = call.client().ask("GET", "/timeline?" + query, null);
+        if (answer.isMissing()) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node());
+        }
+        ArrayNode entries = Texts.NODES.arrayNode();
+        for (JsonNode each : ControlClient.accepted(answer).body()) {
+            entries.insert(0, each);
+        }
+        call.say("Listing the timeline of the cluster ...");
+        new Listing(call, COLUMNS).addAll(entries).printStream();
+    }
+}

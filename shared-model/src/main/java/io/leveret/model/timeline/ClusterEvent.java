@@ -1,0 +1,44 @@
+package io.leveret.model.timeline;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** What the cluster reports about one of its nodes. */
+public enum ClusterEvent {
+    JOINED("node %s joined the cluster"),
+    STOPPING("node %s is shutting down"),
+    DOWN("node %s went down"),
+    RETURNED("node %s returned"),
+    RESTARTED("node %s restarted"),
+    REMOVED("node %s left the cluster"),
+    MEMORY_ALARM("memory alarm on %s"),
+    MEMORY_CLEARED("memory alarm on %s cleared"),
+    DISK_ALARM("disk alarm on %s"),
+    DISK_CLEARED("disk alarm on %s cleared"),
+    SUSPENDED("node %s is suspended, because its disk hangs"),
+    RESUMED("the disk of node %s responds again"),
+    FAILOVER("failover from %s"),
+    RECOVERY("recovery on %s"),
+    HANDOVER("handover from %s"),
+    SYNC("mirrors on %s"),
+    MERGE("merge from %s");
+
+    private final String sentence;
+
+    ClusterEvent(String sentence) {
+        this.sentence = sentence;
+    }
+
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** @param word may be one of a later release */
+    static String text(String word, String node) {
+        return Stream.of(values())
+                .filter(each -> each.word().equals(word))
+                .map(each -> each.sentence.replace("%s", node))
+                .findAny()
+                .orElse("node " + node + ": " + word);
+    }
+}

@@ -1,0 +1,54 @@
+package io.leveret.model.timeline;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The queues of one vhost on which an event had the same effect.
+ *
+ * @param effect the word of an {@link Effect}; a later release may add one
+ * @param vhost empty for the sum of the vhosts that did not fit into the entry
+ * @param names the first few
+ */
+public record QueueSet(String effect, String vhost, int count, List<String> names) {
+    public QueueSet {
+        Objects.requireNonNull(effect);
+        Objects.requireNonNull(vhost);
+        names = List.copyOf(names);
+    }
+
+    /** What happened to a queue. The worst comes first. */
+    public enum Effect {
+        DELETED("deleted, being transient"),
+        UNCLEAN("promoted without being synchronised"),
+        FORCED("promoted by force"),
+        LEADERLESS("without a leader"),
+        RECOVERED("recovered from disk"),
+        PROMOTED("promoted"),
+        MOVED("moved as planned"),
+        MERGED("with older messages back"),
+        SYNCHRONISED("synchronised");
+
+        private final String phrase;
+
+        Effect(String phrase) {
+            this.phrase = phrase;
+        }
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Such as "3 queues promoted". */
+    public static String text(String effect, int count) {
+        String phrase = Stream.of(Effect.values())
+                .filter(each -> each.word().equals(effect))
+                .map(each -> each.phrase)
+                .findAny()
+                .orElse(effect);
+        return String.format(Locale.ROOT, "%,d %s %s", count, count == 1 ? "queue" : "queues", phrase);
+    }
+}

@@ -1,0 +1,26 @@
+package io.leveret.model.timeline;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Words an entry for people. Pure. */
+public final class TimelineText {
+    private TimelineText() {}
+
+    /** Such as "save policy ha in /", or "failover from rabbit2@host: 3 queues promoted". */
+    public static String summary(TimelineEntry entry) {
+        TimelineEntry.Action action = entry.action();
+        if (!entry.topic().equals(TimelineEntry.CLUSTER)) {
+            boolean hasVhost = !action.vhost().isEmpty() && !action.kind().equals("vhost");
+            return (action.verb() + " " + action.kind() + " " + action.name()).stripTrailing()
+                    + (hasVhost ? " in " + action.vhost() : "");
+        }
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        entry.queues().forEach(each -> counts.merge(each.effect(), each.count(), Integer::sum));
+        String effects = counts.entrySet().stream()
+                .map(each -> QueueSet.text(each.getKey(), each.getValue()))
+                .collect(Collectors.joining(", "));
+        return ClusterEvent.text(action.verb(), action.name()) + (effects.isEmpty() ? "" : ": " + effects);
+    }
+}
