@@ -79,11 +79,22 @@ class GalleryIT {
         take(operator, "not-found", "/queues/%2F/orders.gone");
         take(operator, "api", "/api/index.html");
         take(operator, "cli", "/cli/");
+        takePolicyWithPreview(operator);
         operator.opens("/policies");
         operator.clicks("Delete");
         operator.reads("main", "Nothing is changed yet.");
         takeOpenPage(operator, "question");
         take(operator, "overview", "/");
+    }
+
+    /** Replaces the picture of the empty form, because the README shows this one. */
+    private void takePolicyWithPreview(Operator operator) throws IOException {
+        operator.opens("/policies");
+        operator.enters("Name", "audit");
+        operator.enters("Pattern", "^audit$");
+        operator.clicks("Two replicas");
+        operator.reads("#policy-preview", "to copy");
+        takeOpenPage(operator, "policies");
     }
 
     private void take(Operator operator, String name, String path) throws IOException {
