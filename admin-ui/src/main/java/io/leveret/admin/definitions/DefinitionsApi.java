@@ -91,7 +91,8 @@ class DefinitionsApi {
             HttpServletRequest request)
             throws IOException {
         if (files.isEmpty()) {
-            throw ApiProblem.badRequest("the form has no file");
+            throw ApiProblem.badRequest(
+                    "the multipart form has no file. Send the definitions with curl -F file=@definitions.json");
         }
         byte[] file = files.values().iterator().next().getBytes();
         return load(vhost, file, request);

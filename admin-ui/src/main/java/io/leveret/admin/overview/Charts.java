@@ -34,6 +34,7 @@ class Charts {
     private static final Duration KEPT_BY_NODES = Duration.ofHours(1);
     private static final int STEPS = 30;
     private static final int STEP_SECONDS_MIN = 5;
+    private static final long RATE_MILLIS = 40_000;
 
     private final Statistics statistics;
     private final BrokerQueries queries;
@@ -106,14 +107,17 @@ class Charts {
                 : samples.values().get(index);
     }
 
+    /** Nodes read their counters at other times than those of the samples, so a shorter mean would jump. */
     private static double perSecond(MessageStats stats, Counter counter, int index) {
         MessageStats.Count count = stats.counts().get(counter);
         Samples samples = count == null ? null : count.rate().samples();
         if (samples == null || index + 1 >= samples.values().size()) {
             return 0;
         }
-        long growth = samples.values().get(index) - samples.values().get(index + 1);
-        return Math.max(0, growth) * 1000.0 / samples.everyMillis();
+        int steps =
+                (int) Math.min(samples.values().size() - 1 - index, Math.max(1, RATE_MILLIS / samples.everyMillis()));
+        long growth = samples.values().get(index) - samples.values().get(index + steps);
+        return Math.max(0, growth) * 1000.0 / (steps * samples.everyMillis());
     }
 
     private static Chart.Series series(String name, List<Sample> samples, ToDoubleFunction<Sample> value, String unit) {

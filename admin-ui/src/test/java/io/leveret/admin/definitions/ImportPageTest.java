@@ -42,7 +42,13 @@ class ImportPageTest extends AdminTest {
     void aFileMayHaveCommentsAndTrailingCommas() throws Exception {
         NODE.on("POST /definitions?report=true", request -> FakeNode.json(200, REPORT));
         browser.upload(PAGE, "\uFEFF{'policies': [{'pattern': '^ha\\.'},],}");
-        assertThat(outcome()).contains("Imported a.json: 1 created", "policies[0]", "it matches no queue now");
+        assertThat(outcome())
+                .containsSubsequence(
+                        "Imported a.json: 1 created",
+                        "Read the notes",
+                        "policies[0]",
+                        "it matches no queue now",
+                        "Download definitions");
         assertThat(NODE.changes())
                 .extracting(FakeNode.Received::body)
                 .containsExactly("{\"policies\":[{\"pattern\":\"^ha\\\\.\"}]}");

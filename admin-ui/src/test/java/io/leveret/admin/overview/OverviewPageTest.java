@@ -51,7 +51,7 @@ class OverviewPageTest extends AdminTest {
     void withoutMonitoringTheChartsAreThoseOfTheUsersVhosts() throws Exception {
         ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
         overview.withObject("/queue_totals").set("messages_ready_details", details(4_321, 4_000, 3_000));
-        overview.withObject("/message_stats").put("publish", 1_540).set("publish_details", details(1_540, 0, 0));
+        overview.withObject("/message_stats").put("publish", 3_080).set("publish_details", details(3_080, 3_080, 0));
         NODE.shows(FakeCluster.OVERVIEW_WITH_SAMPLES, overview);
 
         assertThat(PageClient.loggedIn(port, "mgt").get("/?span=1+week").body())

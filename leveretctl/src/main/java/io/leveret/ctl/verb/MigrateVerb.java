@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -167,7 +168,10 @@ final class MigrateVerb {
             }
         }
         listing.printStream();
-        call.say(kinds + ": " + count(report, MigrationFinding.SAME) + " stay the same, "
+        String counts = kinds.entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue())
+                .collect(Collectors.joining(", "));
+        call.say("Objects checked (" + counts + "): " + count(report, MigrationFinding.SAME) + " stay the same, "
                 + count(report, MigrationFinding.DIFFERENT) + " differ, "
                 + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
         if (!report.policyWarning().isEmpty()) {
