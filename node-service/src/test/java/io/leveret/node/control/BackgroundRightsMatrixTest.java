@@ -16,8 +16,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +46,8 @@ class BackgroundRightsMatrixTest {
     private static final String TAKE =
             "'src-uri':'amqp:///payroll','src-queue':'salaries','dest-uri':'amqp:///tenant','dest-queue':'taken'";
     private static final String REFUSED = "refused for user 'pm'";
-    private static final AtomicInteger DEFINITIONS_ASKED = new AtomicInteger();
+    /** A request of another test's migration can arrive after that test has ended, so each login counts apart. */
+    private static final Set<String> LOGINS_SEEN = ConcurrentHashMap.newKeySet();
 
     private static ControlFixture node;
     /** The HTTP API of another cluster, which has an administrator to give. */
@@ -55,7 +58,9 @@ class BackgroundRightsMatrixTest {
         node = new ControlFixture(folder);
         api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         api.createContext("/", exchange -> {
-            DEFINITIONS_ASKED.incrementAndGet();
+            String login =
+                    exchange.getRequestHeaders().getFirst("Authorization").substring("Basic ".length());
+            LOGINS_SEEN.add(new String(Base64.getDecoder().decode(login), UTF_8));
             byte[] body = """
                     {"users":[{"name":"newcomer","password":"pw","tags":"administrator"}],
                      "permissions":[{"user":"newcomer","vhost":"tenant","configure":"","write":"","read":""}]}""".getBytes(UTF_8);
@@ -164,22 +169,23 @@ class BackgroundRightsMatrixTest {
     void onlyAnAdministratorFollowsDefinitions() {
         String link =
                 "{'src-uri':'amqp://guest:guest@127.0.0.1:" + node.amqpPort + "/tenant','src-queue':'amq.standby',"
-                        + "'dest-uri':'amqp:///tenant','src-definitions-uri':'http://a:b@127.0.0.1:"
+                        + "'dest-uri':'amqp:///tenant','src-definitions-uri':'http://follower:b@127.0.0.1:"
                         + api.getAddress().getPort() + "'}";
-        int asked = DEFINITIONS_ASKED.get();
+
         expect(401, ask("PUT", SHOVEL, "{'value':" + link + "}", PM));
 
         // As an earlier release has stored it.
         load("{'parameters':[{'component':'shovel','name':'s','author':'pm','value':" + link + "}]}");
 
         awaitIn("/shovels/tenant", "src-definitions-uri, which is for administrators, " + REFUSED);
-        assertThat(DEFINITIONS_ASKED).hasValue(asked);
+        assertThat(LOGINS_SEEN).doesNotContain("follower:b");
         expect(401, ask("DELETE", SHOVEL, "", PM));
         expect(401, ask("PUT", SHOVEL, "{'value':{" + TAKE + "}}", PM));
 
         tag("administrator");
         expect(204, ask("POST", "/shovels/tenant/s/restart", "", ""));
         awaitIn("/users", "newcomer");
+        assertThat(LOGINS_SEEN).contains("follower:b");
     }
 
     @Test
