@@ -4,6 +4,7 @@ import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.control.Credentials;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads from the cluster. docs/internals/control-api.md describes the paths and the records.
@@ -18,8 +19,13 @@ public interface BrokerQueries {
     /** One object. */
     <T> T get(ControlPath path, Class<T> type);
 
-    /** One object from the node of this name. No other node answers in its place. */
-    <T> T getFrom(String node, ControlPath path, Class<T> type);
+    /**
+     * One object from the node of this name. No other node answers in its place.
+     *
+     * @param node empty for any
+     * @param responder is told the node's name, also if it refuses the request
+     */
+    <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> responder);
 
     /** One object, or nothing when a node answers 404. */
     default <T> Optional<T> find(ControlPath path, Class<T> type) {

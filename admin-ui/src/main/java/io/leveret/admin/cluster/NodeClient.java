@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -92,19 +93,24 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     @Override
-    public <T> T getFrom(String name, ControlPath path, Class<T> type) {
+    public <T> T getFrom(String wanted, ControlPath path, Class<T> type, Consumer<String> responder) {
         List<String> problems = new ArrayList<>();
-        for (String address : nodes) {
-            if (name.equals(nameAt(address, problems))) {
+        int first = preferred.get();
+        for (int i = 0; i < nodes.size(); i++) {
+            String address = nodes.get((first + i) % nodes.size());
+            String name = nameAt(address, problems);
+            if (name != null && (wanted.isEmpty() || wanted.equals(name))) {
                 ControlResponse answer =
                         tryNode(address, new Call("GET", path, new byte[0], Map.of(), false), problems);
                 if (answer != null) {
+                    responder.accept(name);
                     byte[] body = checked(answer).body();
                     return parsed(() -> json.readValue(body, type), path);
                 }
             }
         }
-        problems.add(0, "node '" + name + "' is unknown or not responding");
+        problems.add(
+                0, wanted.isEmpty() ? "no node is available" : "node '" + wanted + "' is unknown or not responding");
         throw new BrokerUnavailableException(String.join("; ", problems));
     }
 

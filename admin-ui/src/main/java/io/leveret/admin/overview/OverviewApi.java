@@ -20,6 +20,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -35,8 +36,10 @@ class OverviewApi {
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final String ownNode;
 
-    OverviewApi(BrokerQueries queries, BrokerCommands commands) {
+    OverviewApi(BrokerQueries queries, BrokerCommands commands, @Value("${leveret.own-node:}") String ownNode) {
+        this.ownNode = ownNode;
         this.queries = queries;
         this.commands = commands;
     }
@@ -45,6 +48,10 @@ class OverviewApi {
     Object overview(HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("overview"));
         ObjectNode overview = (ObjectNode) Json.tree(queries.get(path, OverviewView.class));
+        // Monitoring tools take this for the node of the host that they ask, also while another node responds.
+        if (!ownNode.isEmpty()) {
+            overview.put("node", ownNode);
+        }
         showOwnPort(overview, request);
         if (!user.has(Tag.MONITORING)) {
             OF_NODES.forEach(overview::remove);
