@@ -31,7 +31,8 @@ VISITS = 3
 # The most costly cases, to which no link may lead.
 STARTS = ["/", "/queues?name=499", "/queues?name=9.*9$&use_regex=on", "/queues?page_size=500", "/queues?page=400",
           "/exchanges/%2F/many", "/exchanges/%2F/amq.default", "/topology?in=%2F&exchange=many", "/topology?name=many",
-          "/exchange/delete?in=%2F&name=many", "/api/queues?page=2", "/api/what-if?lose=rabbit1"]
+          "/exchange/delete?in=%2F&name=many", "/api/queues?page=2", "/api/what-if?lose=rabbit1",
+          "/api/health/checks/node-is-mirror-sync-critical", "/api/health/checks/node-is-quorum-critical"]
 DOWNLOADS = ("/api/", "/cli/rabbitmqadmin", "/definitions/export")
 browser = build_opener(HTTPCookieProcessor())
 

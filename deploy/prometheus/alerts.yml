@@ -90,6 +90,15 @@ groups:
             Start the former leader with its data folder, and the messages come back. Set ha-promote-on-failure to
             when-synced if queues should rather wait.
 
+      - alert: LeveretQueuesIncomplete
+        expr: max by (namespace, job) (leveret_cluster_queues_incomplete) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} queues of {{ $labels.job }} may lack messages that only an absent node has"
+          description: >-
+            leveretctl cluster_status names the node and the queues. Start that node, and keep its disk.
+
       - alert: LeveretMessagesAbandoned
         expr: max by (namespace, job) (leveret_cluster_replicas_abandoned) > 0
         for: 15m

@@ -12,6 +12,8 @@ tests:
       - {series: 'leveret_cluster_nodes_up{job="mq",instance="c"}', values: 3 2x10}
       - {series: 'leveret_cluster_queues_leaderless{job="mq",instance="b"}', values: 0 4x10}
       - {series: 'leveret_cluster_queues_leaderless{job="mq",instance="c"}', values: 0 4x10}
+      - {series: 'leveret_cluster_queues_incomplete{job="mq",instance="b"}', values: 0 1x10}
+      - {series: 'leveret_cluster_queues_incomplete{job="mq",instance="c"}', values: 0 1x10}
       - {series: 'leveret_promotions_total{job="mq",instance="b",kind="unclean"}', values: 0 1x10}
       - {series: 'leveret_promotions_total{job="mq",instance="c",kind="clean"}', values: 0 1x10}
     promql_expr_test:
@@ -22,6 +24,7 @@ tests:
           - {labels: '{alertname="LeveretNodeDown"}', value: 1}
           - {labels: '{alertname="LeveretQueuesLeaderless"}', value: 1}
           - {labels: '{alertname="LeveretLossyPromotion"}', value: 1}
+          - {labels: '{alertname="LeveretQueuesIncomplete"}', value: 1}
   - name: a node waits for its cluster
     interval: 1m
     input_series:

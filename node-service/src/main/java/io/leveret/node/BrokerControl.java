@@ -262,6 +262,9 @@ final class BrokerControl {
             Map<NodeName, MirrorProgress> byNode = new HashMap<>();
             if (status != null) {
                 status.mirrors().forEach(mirror -> byNode.put(mirror.node(), progress(status, mirror)));
+                if (status.lacking() > 0) {
+                    byNode.put(status.leader(), new MirrorProgress(status.lacking(), null, false, null));
+                }
             }
             return byNode;
         }

@@ -136,7 +136,10 @@ final class BrokerParts {
                 faults));
         usage.listenTo(transport, loops.next(), amqp.connections());
         amqp.connections().forgetDeletedExchanges(store);
-        SafetyLog.start(store, loops.all().get(0));
+        SafetyLog.start(
+                store,
+                queue -> base.replicas().status(queue).thenApply(status -> status == null ? 0 : status.lacking()),
+                loops.all().get(0));
         store.addListener(new Evictions(amqp.connections(), store));
         disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
         memory = opened.add(new MemoryWatch());

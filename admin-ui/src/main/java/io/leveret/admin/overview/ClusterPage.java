@@ -102,8 +102,7 @@ class ClusterPage {
         PageQuery query = PageQuery.of(request);
         String leader = query.value("leader");
         String copies = query.value("copies");
-        Predicate<QueueSafety> isLed =
-                group -> leader.isEmpty() || leader.equals(group.queue().leader());
+        Predicate<QueueSafety> isLed = group -> leader.isEmpty() || group.isLedBy(leader);
         Predicate<QueueSafety> isPlaced = group -> copies.isEmpty()
                 || copies.equals(PlacementRow.Shape.of(group, nodes, clock).key());
         ListedQueue.Order order =

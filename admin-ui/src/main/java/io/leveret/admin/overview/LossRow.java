@@ -21,31 +21,30 @@ public record LossRow(NodeLoss loss, String shortNode) {
         return loss.isHarmless() ? "" : "risk";
     }
 
-    /** "If rabbit2 is lost: 0 queues unavailable, 2 would lose unsynced messages (182,688 in all)." */
+    /** "If rabbit2 is lost: 2 queues would lack unsynchronised messages (182,688 in all)." */
     public String sentence() {
-        String start = "If " + shortNode + " is lost: ";
-        if (loss.isHarmless()) {
-            return start + "0 queues unavailable, nothing lost.";
-        }
         List<String> parts = new ArrayList<>();
-        parts.add(Formats.count(loss.unavailable(), "queue") + " unavailable"
-                + (loss.gone() > 0 ? ", " + Formats.number(loss.gone()) + " of them (transient) permanently" : ""));
-        if (loss.nack() > 0) {
-            parts.add(Formats.number(loss.nack()) + " would nack publishes until another replica is in sync");
+        if (loss.unavailable() > 0) {
+            parts.add(Formats.count(loss.unavailable(), "queue") + " unavailable"
+                    + (loss.deleted() > 0
+                            ? ", " + Formats.number(loss.deleted()) + " of them (transient) permanently"
+                            : ""));
         }
-        parts.add(
-                loss.loseMessages() > 0
-                        ? Formats.number(loss.loseMessages()) + " would lose unsynced messages"
-                                + (loss.messagesLost() > 0
-                                        ? " (" + Formats.number(loss.messagesLost()) + " in all)"
-                                        : "")
-                        : "no mirrored queue loses a message");
-        return start + String.join("; ", parts) + ".";
+        if (loss.incomplete() > 0) {
+            Long messages = loss.messagesAbsent();
+            parts.add(Formats.count(loss.incomplete(), "queue") + " would lack unsynchronised messages"
+                    + (messages == null ? "" : " (" + Formats.number(messages) + " in all)"));
+        }
+        if (loss.nack() > 0) {
+            parts.add(Formats.count(loss.nack(), "queue") + " would nack publishes until another replica is in sync");
+        }
+        return "If " + shortNode + " is lost: "
+                + (parts.isEmpty() ? "all queues keep serving, with all messages" : String.join("; ", parts)) + ".";
     }
 
     public String barLabel() {
-        return loss.failOver() + " fail over, " + loss.nack() + " nack publishes, " + loss.loseMessages()
-                + " lose unsynced messages, " + loss.unavailable() + " unavailable";
+        return loss.failOver() + " fail over, " + loss.nack() + " nack publishes, " + loss.incomplete()
+                + " incomplete, " + loss.unavailable() + " unavailable";
     }
 
     public String okWidth() {
@@ -53,7 +52,7 @@ public record LossRow(NodeLoss loss, String shortNode) {
     }
 
     public String warnWidth() {
-        return width(loss.nack() + loss.loseMessages());
+        return width(loss.nack() + loss.incomplete());
     }
 
     public String badWidth() {
@@ -65,11 +64,11 @@ public record LossRow(NodeLoss loss, String shortNode) {
     }
 
     public String badStart() {
-        return width(loss.failOver() + loss.nack() + loss.loseMessages());
+        return width(loss.failOver() + loss.nack() + loss.incomplete());
     }
 
     private String width(int part) {
-        int all = loss.failOver() + loss.nack() + loss.loseMessages() + loss.unavailable();
+        int all = loss.failOver() + loss.nack() + loss.incomplete() + loss.unavailable();
         return String.format(Locale.ROOT, "%.1f", all == 0 ? 0.0 : part * WHOLE / all);
     }
 }

@@ -14,6 +14,7 @@ import io.leveret.model.view.BridgeSummary;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
+import io.leveret.model.view.Verdict;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.List;
@@ -91,12 +92,14 @@ class OverviewPage {
                 .sum();
         boolean isPartial = queues.stream()
                 .map(QueueSafety::verdict)
-                .anyMatch(verdict -> verdict == QueueSafety.Verdict.DOWN || verdict == QueueSafety.Verdict.PAUSED);
+                .anyMatch(verdict -> verdict == Verdict.DOWN || verdict == Verdict.PAUSED);
+        boolean isIncomplete =
+                queues.stream().anyMatch(queue -> !queue.messagesOn().isEmpty());
         return List.of(
                 new Total(
                         "Ready",
                         Formats.number(overview.queueTotals().ready()),
-                        isPartial ? "in queues that answer" : ""),
+                        isPartial ? "in queues that answer" : isIncomplete ? "on running nodes" : ""),
                 new Total("Unacked", Formats.number(overview.queueTotals().unacked()), ""),
                 new Total("Published", rate(stats, MessageStats.Counter.PUBLISH), "per second"),
                 new Total("Delivered", rate(stats, MessageStats.Counter.DELIVER_GET), "per second"),

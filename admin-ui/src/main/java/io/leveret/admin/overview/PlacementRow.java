@@ -6,10 +6,10 @@ import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.view.NodeView;
+import io.leveret.model.view.Verdict;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -21,7 +21,7 @@ public record PlacementRow(Shape shape, long count) {
             .thenComparing(row -> row.shape().key());
 
     /** What the queues have in common. It has a cell for each node, without the progress of a single queue. */
-    public record Shape(QueueSafety.Verdict verdict, List<RiskRow.Cell> cells) {
+    public record Shape(Verdict verdict, List<RiskRow.Cell> cells) {
         static Shape of(QueueSafety group, List<NodeView> nodes, Clock clock) {
             return new Shape(
                     group.verdict(),
@@ -33,7 +33,7 @@ public record PlacementRow(Shape shape, long count) {
 
         /** Names the shape in an address. */
         String key() {
-            return verdict.name().toLowerCase(Locale.ROOT)
+            return verdict.word()
                     + cells.stream()
                             .map(cell -> "." + cell.text().replace(' ', '_'))
                             .collect(Collectors.joining());

@@ -9,20 +9,19 @@ import io.leveret.admin.web.page.Verdicts;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.NodeRole;
+import io.leveret.model.view.SafetyReason;
+import io.leveret.model.view.Verdict;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The panel "What is safe" of the overview.
  *
  * @param groups the queues that are not safe, by reason, the worst first
- * @param losses what the loss of each node would cost; empty if any loss would stop all queues, or if "nothing lost" would
- *     stand beside an incomplete queue
+ * @param losses what the loss of each node would cost; empty if any loss would stop all queues, or if a queue has no forecast
+ *     that holds
  * @param isUrgent whether the panel comes before the figures. Queues that nobody has mirrored are no incident.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
@@ -31,8 +30,12 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
     /** A link to a queue. */
     public record Example(String name, String link) {}
 
-    /** The queues that have one reason, and need the same step. */
-    public record Group(QueueSafety.Reason reason, long count, List<Example> examples, String advice) {
+    /**
+     * The queues that have one reason, and need the same step.
+     *
+     * @param finding such as "33 queues have no mirroring policy"
+     */
+    public record Group(SafetyReason reason, String finding, List<Example> examples, String advice) {
         public Pill verdict() {
             return Verdicts.pill(reason.verdict());
         }
@@ -41,43 +44,50 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
             return Verdicts.rowClass(reason.verdict());
         }
 
-        /** "33 queues have no mirroring policy" */
-        public String finding() {
-            return Formats.count(count, "queue") + (count == 1 ? " has " : " have ") + Verdicts.finding(reason);
-        }
-
         /** The list of these queues. */
         public String link() {
-            return "/queues?reason=" + reason.name().toLowerCase(Locale.ROOT);
+            return "/queues?reason=" + reason.word();
         }
 
         /** Whether the step is taken in the form of policies. */
         public boolean needsPolicy() {
-            return reason == QueueSafety.Reason.NO_POLICY;
+            return reason == SafetyReason.NO_POLICY;
+        }
+
+        public boolean needsSync() {
+            return reason == SafetyReason.NOT_SYNCHRONISED;
         }
     }
 
     static SafetyPanel of(List<QueueSafety> queues, ClusterState cluster) {
-        Map<QueueSafety.Reason, List<QueueSafety>> byReason =
-                new TreeMap<>(queues.stream().collect(Collectors.groupingBy(QueueSafety::reason)));
-        Map<QueueSafety.Verdict, Long> counts = new EnumMap<>(QueueSafety.Verdict.class);
-        List<Group> groups = new ArrayList<>();
-        byReason.forEach((reason, same) -> {
-            long count = same.stream().mapToLong(QueueSafety::count).sum();
-            counts.merge(reason.verdict(), count, Long::sum);
-            if (!reason.verdict().isFine()) {
-                String advice = count == 1 ? Advice.of(same.get(0)) : Advice.of(reason, cluster);
-                groups.add(new Group(reason, count, examples(same), advice));
-            }
-        });
+        Map<SafetyReason, List<QueueSafety>> byReason = new EnumMap<>(SafetyReason.class);
+        Map<Verdict, Long> counts = new EnumMap<>(Verdict.class);
+        for (QueueSafety queue : queues) {
+            counts.merge(queue.verdict(), (long) queue.count(), Long::sum);
+            queue.reasons()
+                    .forEach(reason -> byReason.computeIfAbsent(reason, first -> new ArrayList<>())
+                            .add(queue));
+        }
+        List<Group> groups = byReason.entrySet().stream()
+                .filter(same -> !same.getKey().verdict().isFine())
+                .map(same -> group(same.getKey(), same.getValue()))
+                .toList();
+        boolean hasForecast = queues.stream().allMatch(QueueSafety::hasForecast);
         List<LossRow> losses = cluster.nodes().stream()
-                .filter(node -> !counts.containsKey(QueueSafety.Verdict.INCOMPLETE))
+                .filter(node -> hasForecast)
                 .filter(node -> cluster.hasSpareNode() && node.isRunning() && node.role() != NodeRole.WITNESS)
                 .map(node -> new LossRow(NodeLoss.of(node.name(), queues), cluster.shortName(node.name())))
                 .toList();
         boolean isUrgent = !cluster.isWell()
-                || groups.stream().anyMatch(group -> group.reason().verdict() != QueueSafety.Verdict.ONE_COPY);
+                || groups.stream().anyMatch(group -> group.reason().verdict() != Verdict.ONE_COPY);
         return new SafetyPanel(Verdicts.summary(cluster, counts), groups, losses, others(counts, cluster), isUrgent);
+    }
+
+    private static Group group(SafetyReason reason, List<QueueSafety> queues) {
+        long count = queues.stream().mapToLong(QueueSafety::count).sum();
+        String finding =
+                Formats.count(count, "queue") + (count == 1 ? " has " : " have ") + Verdicts.finding(reason, queues);
+        return new Group(reason, finding, examples(queues), Advice.of(reason, queues));
     }
 
     private static List<Example> examples(List<QueueSafety> queues) {
@@ -88,9 +98,9 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
                 .toList();
     }
 
-    private static String others(Map<QueueSafety.Verdict, Long> counts, ClusterState cluster) {
-        long safe = counts.getOrDefault(QueueSafety.Verdict.SAFE, 0L);
-        long temporary = counts.getOrDefault(QueueSafety.Verdict.TEMPORARY, 0L);
+    private static String others(Map<Verdict, Long> counts, ClusterState cluster) {
+        long safe = counts.getOrDefault(Verdict.SAFE, 0L);
+        long temporary = counts.getOrDefault(Verdict.TEMPORARY, 0L);
         return (cluster.hasMajority() && !cluster.hasSpareNode() ? "All queues stop if any running node is lost. " : "")
                 + (safe == 0 ? "" : Formats.count(safe, "queue") + " would survive the loss of any one node. ")
                 + (temporary == 0

@@ -5,6 +5,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.page.NoAccessException;
@@ -53,9 +54,11 @@ class PolicyPages {
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
+    private final QueueList queueList;
     private final PolicyDeletion deletion;
 
-    PolicyPages(BrokerQueries queries, BrokerCommands commands) {
+    PolicyPages(BrokerQueries queries, BrokerCommands commands, QueueList queueList) {
+        this.queueList = queueList;
         this.queries = queries;
         this.commands = commands;
         this.deletion = new PolicyDeletion(queries, commands);
@@ -169,6 +172,7 @@ class PolicyPages {
                 .toList();
         model.addAttribute("path", shown.path());
         model.addAttribute("isOperator", isOperator);
+        model.addAttribute("pendingSync", PendingSync.of(frame.judged(queueList.groups())));
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("form", shown.form());
         model.addAttribute(

@@ -61,9 +61,13 @@ public record Preview(List<Line> lines, List<Pill> pills, List<String> queues, S
     /** Where the policy does not give the protection that it asks for. No queue is worse off, so saving needs no confirmation. */
     static List<String> shortfalls(PolicyPreview preview) {
         List<String> shortfalls = new ArrayList<>();
-        if (preview.unsynchronised() > 0) {
+        Integer unsynchronised = preview.unsynchronised();
+        if (unsynchronised == null && preview.mirrorsAdded() > 0) {
             shortfalls.add(
-                    "The mirrors of " + Formats.count(preview.unsynchronised(), "queue")
+                    "The node runs an earlier release, and cannot tell whether the new mirrors get synchronised. They do if ha-sync-mode is automatic.");
+        } else if (unsynchronised != null && unsynchronised > 0) {
+            shortfalls.add(
+                    "The mirrors of " + Formats.count(unsynchronised, "queue")
                             + " stay unsynchronised, because ha-sync-mode is manual. Synchronise them, or set it to automatic.");
         }
         if (preview.withoutMirror() > 0) {

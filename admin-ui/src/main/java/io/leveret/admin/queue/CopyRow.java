@@ -6,12 +6,16 @@ import io.leveret.model.view.ReplicaView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of a queue, as the queue's page shows it. */
-public record CopyRow(CopyMark mark) {
+/**
+ * A copy of a queue, as the queue's page shows it.
+ *
+ * @param isNeeded whether its node is absent, and may have messages that the leader lacks
+ */
+public record CopyRow(CopyMark mark, boolean isNeeded) {
     public String behind() {
         Long behind = mark.replica().behind();
         if (mark.replica().role().equals(ReplicaView.LEADER)) {
-            return "";
+            return behind == null ? "" : "about " + Formats.number(behind);
         }
         return behind == null ? "unknown" : Formats.number(behind);
     }
@@ -38,12 +42,17 @@ public record CopyRow(CopyMark mark) {
         String reason = mark.replica().reason();
         if (reason != null) {
             return reason;
+        } else if (isNeeded) {
+            return "may have messages that the leader lacks: keep its disk";
         }
         return switch (mark.replica().state()) {
             case ReplicaView.State.NOT_SYNCHRONISED ->
                 "lacks the older messages; if ha-sync-mode is manual, synchronise it";
             case ReplicaView.State.LAGGING -> "gets new messages but answers slowly; catches up automatically";
-            case ReplicaView.State.DOWN -> "when the node is back, only the difference is copied";
+            case ReplicaView.State.DOWN ->
+                mark.replica().role().equals(ReplicaView.LEADER)
+                        ? ""
+                        : "when the node is back, only the difference is copied";
             default -> "";
         };
     }

@@ -116,7 +116,11 @@ class QueuePage {
         QueueView queue = queries.get(QueueMutations.path(vhost, name), QueueView.class);
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
-        model.addAttribute("copies", row.copies().stream().map(CopyRow::new).toList());
+        model.addAttribute(
+                "copies",
+                row.copies().stream()
+                        .map(copy -> new CopyRow(copy, row.safety().messagesOn().contains(copy.node())))
+                        .toList());
         model.addAttribute(
                 "effective",
                 PolicyExplanation.of(

@@ -23,11 +23,11 @@ import io.leveret.model.control.QueueDeclaration;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.NodeView;
+import io.leveret.model.view.Verdict;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -155,23 +155,22 @@ class QueuePages {
                                         .sum())),
                 "?",
                 now.isEmpty()));
-        for (QueueSafety.Verdict verdict : QueueSafety.Verdict.values()) {
+        for (Verdict verdict : Verdict.values()) {
             if (!verdict.isFine()) {
                 Pill pill = Verdicts.pill(verdict);
-                addQuick(
-                        quick,
-                        now,
-                        groups,
-                        pill.kind(),
-                        pill.text(),
-                        "safety=" + verdict.name().toLowerCase(Locale.ROOT));
+                addQuick(quick, now, groups, pill.kind(), pill.text(), "safety=" + verdict.word());
             }
         }
         addQuick(quick, now, groups, "busy", "Syncing", "mirror=syncing");
         addQuick(quick, now, groups, "bad", "Mirror down", "mirror=down");
         addQuick(quick, now, groups, "", "Internal", "kind=internal");
         Map<String, Long> leaders = new TreeMap<>();
-        groups.forEach(group -> leaders.merge(String.valueOf(group.queue().leader()), (long) group.count(), Long::sum));
+        for (QueueSafety group : groups) {
+            String leader = String.valueOf(group.queue().leader());
+            if (group.isLedBy(leader)) {
+                leaders.merge(leader, (long) group.count(), Long::sum);
+            }
+        }
         leaders.forEach((node, count) -> quick.add(new Quick(
                 new Pill("leader", cluster.shortName(node) + " leads " + Formats.number(count), node),
                 "?leader=" + PercentEncoding.encode(node),
@@ -201,11 +200,12 @@ class QueuePages {
             return false;
         }
         String reason = parameters.get("reason");
-        if (reason != null && !group.reason().name().equalsIgnoreCase(reason)) {
+        if (reason != null
+                && group.reasons().stream().noneMatch(each -> each.name().equalsIgnoreCase(reason))) {
             return false;
         }
         String leader = parameters.get("leader");
-        if (leader != null && !leader.equals(group.queue().leader())) {
+        if (leader != null && !group.isLedBy(leader)) {
             return false;
         }
         String mirror = parameters.get("mirror");

@@ -11,6 +11,8 @@ import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
+import io.leveret.model.view.SafetyReason;
+import io.leveret.model.view.Verdict;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +120,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Verdicts.pill(safety.verdict());
     }
 
-    /** What to do in an outage. Else the consequence of the verdict, such as "1,204 lost with rabbit2". */
+    /** What to do in an outage. Else the consequence of the verdict, such as "1,204 messages only on rabbit2". */
     public String verdictNote() {
         return switch (safety.reason()) {
             case NO_SPARE_NODE -> "no node to spare";
@@ -131,25 +133,24 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         String leader = Objects.requireNonNullElse(queue().leader(), "");
         String node = safety.cluster().shortName(leader);
         return switch (safety.effectOfLosing(leader)) {
-            case LOSES_MESSAGES ->
-                safety.messagesAtRisk() == null
-                        ? "unsynced messages lost with " + node
-                        : Formats.number(safety.messagesAtRisk()) + " lost with " + node;
-            case AWAY -> "unavailable without " + node;
-            case GONE -> "lost with " + node;
-            case FAILS_OVER, NACKS, NOTHING -> "";
+            case INCOMPLETE ->
+                (safety.messagesAtRisk() == null ? "older messages" : Formats.count(safety.messagesAtRisk(), "message"))
+                        + " only on " + node;
+            case STOPS -> "unavailable without " + node;
+            case DELETED -> "lost with " + node;
+            case FAILS_OVER, NACKS, ENDS, NONE -> "";
         };
     }
 
     /** Says what is wrong with the queue, what that costs, and what to do. */
     public String sentence() {
-        String finding = "This queue has " + Verdicts.finding(safety.reason());
+        String finding = "This queue has " + Verdicts.finding(safety.reason(), List.of(safety));
         return switch (safety.verdict()) {
             case SAFE ->
                 "No confirmed message is lost and the queue stays available when any one node is lost: "
                         + safety.inSync() + " of " + safety.replicas().size() + " replicas are in sync.";
             case TEMPORARY -> finding + ".";
-            case AT_RISK, ONE_COPY ->
+            case AT_RISK, ONE_COPY, UNKNOWN ->
                 finding + (withoutLeader().isEmpty() ? "" : ": " + withoutLeader()) + ". " + Advice.of(safety);
             case INCOMPLETE -> finding + ". They return with that node. " + Advice.of(safety);
             case BLOCKED -> finding + ". Consumers are not affected. " + Advice.of(safety);
@@ -157,16 +158,17 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         };
     }
 
-    /** Shown whatever the verdict, because an outage must not hide it; empty for a complete queue. */
+    /** For an incomplete queue with a worse verdict, which must not hide this; otherwise empty. */
     public String absentMessages() {
-        return safety.messagesOn().isEmpty()
+        SafetyReason away = SafetyReason.MESSAGES_AWAY;
+        return safety.reason() == away || !safety.reasons().contains(away)
                 ? ""
-                : "Older messages may be missing. " + Advice.keepDisks(safety.messagesOn());
+                : "It also has " + Verdicts.finding(away, List.of(safety)) + ". " + Advice.of(away, List.of(safety));
     }
 
     public Pill state() {
         String state = queue().state();
-        if (safety.verdict().isOutage() && safety.verdict() != QueueSafety.Verdict.INCOMPLETE) {
+        if (safety.verdict().isOutage() && safety.verdict() != Verdict.INCOMPLETE) {
             return Pill.of("bad", verdict().text().toLowerCase(Locale.ROOT));
         }
         if (safety.isSyncing()) {

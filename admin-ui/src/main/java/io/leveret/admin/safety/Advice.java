@@ -1,8 +1,12 @@
 package io.leveret.admin.safety;
 
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.model.control.WhatIf.Effect;
 import io.leveret.model.view.ReplicaView;
+import io.leveret.model.view.SafetyReason;
 import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 
 /** The next step for a queue that is not safe, as one sentence. */
 public final class Advice {
@@ -10,12 +14,33 @@ public final class Advice {
 
     /** The step for one queue. */
     public static String of(QueueSafety safety) {
+        return of(safety, safety.reason());
+    }
+
+    /** The step for these queues, which all have this reason. */
+    public static String of(SafetyReason reason, List<QueueSafety> queues) {
+        QueueSafety first = queues.get(0);
+        if (reason == SafetyReason.MESSAGES_AWAY) {
+            return keepDisks(disksNeeded(queues));
+        }
+        return queues.size() == 1 && first.count() == 1 ? of(first, reason) : of(reason, first.cluster());
+    }
+
+    /** The absent nodes that may have messages which the leaders lack. */
+    public static List<String> disksNeeded(List<QueueSafety> queues) {
+        return queues.stream()
+                .flatMap(queue -> queue.messagesOn().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static String of(QueueSafety safety, SafetyReason reason) {
         ReplicaView leader = safety.leader();
-        QueueSafety.Reason reason = safety.reason();
         String general = of(reason, safety.cluster());
         return switch (reason) {
             case NO_LEADER ->
-                leader != null && safety.hasHeirInSync()
+                leader != null && Set.of(Effect.FAILS_OVER, Effect.NACKS).contains(safety.effectOfLosing(leader.node()))
                         ? "Wait a moment: a mirror in sync takes over."
                         : safety.cluster().down().stream()
                                 .filter(node -> node.equals(safety.queue().leader()))
@@ -35,7 +60,7 @@ public final class Advice {
     }
 
     /** The step for all queues with this reason. */
-    public static String of(QueueSafety.Reason reason, ClusterState cluster) {
+    public static String of(SafetyReason reason, ClusterState cluster) {
         return switch (reason) {
             case NO_LEADER -> bringBack(cluster, "Wait for the nodes that have just started.");
             case LEADER_BROKEN -> "Read the cause in the log of the leader’s node.";
@@ -44,11 +69,12 @@ public final class Advice {
                 bringBack(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
             case ALARM ->
                 "Free memory or disk space on " + String.join(" and ", cluster.alarmed()) + ", or raise the limit.";
-            case MESSAGES_AWAY ->
-                cluster.down().isEmpty() ? "Wait for the nodes that have just started." : keepDisks(cluster.down());
+            case MESSAGES_AWAY -> keepDisks(cluster.down());
             case MIRRORS_AWAY -> bringBack(cluster, "Read the cause in the log of the mirror’s node.");
             case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
             case SYNCING -> "Stop no node until the mirrors are in sync.";
+            case MIRROR_SILENT -> bringBack(cluster, "Wait until the cluster records the node as down.");
+            case NOT_REPORTED -> "Finish the upgrade of the nodes.";
             case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
             case NO_POLICY ->
                 "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
@@ -59,7 +85,7 @@ public final class Advice {
     }
 
     /** For nodes that may have messages which the leader lacks. */
-    public static String keepDisks(Collection<String> nodes) {
+    private static String keepDisks(Collection<String> nodes) {
         return "Start " + String.join(" and ", nodes)
                 + (nodes.size() == 1 ? ", and keep its disk." : ", and keep their disks.");
     }
@@ -86,7 +112,7 @@ public final class Advice {
                 case ReplicaView.State.LAGGING:
                     return node + " answers slowly" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.NOT_SYNCHRONISED:
-                    return safety.reason() == QueueSafety.Reason.SYNCING
+                    return safety.reason() == SafetyReason.SYNCING
                             ? "Wait for a mirror to be in sync."
                             : "ha-sync-mode is manual: synchronise it.";
                 case ReplicaView.State.BROKEN:

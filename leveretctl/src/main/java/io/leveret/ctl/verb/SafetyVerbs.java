@@ -12,6 +12,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -60,7 +61,7 @@ final class SafetyVerbs {
                         ? "The cluster would keep its majority."
                         : "The cluster would lose its majority, and pause.");
         for (JsonNode effect : forecast.path("effects")) {
-            lines.add(effect.path("summary").asString("") + ":" + queues(effect));
+            lines.add(effect.path("summary").asString("") + ":" + queues(effect, SafetyVerbs::outcome));
         }
         return String.join("\n", lines);
     }
@@ -69,25 +70,30 @@ final class SafetyVerbs {
     static String incomplete(JsonNode nodes) {
         return nodes.values().stream()
                 .map(node -> "Start " + node.path("node").asString("")
-                        + ", and keep its disk. It may have older messages (number unknown) of:" + queues(node))
+                        + ", and keep its disk. It may have older messages of:" + queues(node, SafetyVerbs::amount))
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String queues(JsonNode group) {
+    private static String queues(JsonNode group, Function<JsonNode, String> details) {
         StringBuilder lines = new StringBuilder();
         for (JsonNode queue : group.path("queues")) {
             lines.append("\n  ")
                     .append(ControlCharacters.inCell("queue '" + Texts.plain(queue.path("name")) + "' in vhost '"
                             + Texts.plain(queue.path("vhost")) + "'"));
-            if (queue.hasNonNull("leader")) {
-                lines.append(", led by " + Texts.plain(queue.path("leader")));
-            }
-            if (!queue.path("messages_on").isEmpty()) {
-                lines.append(", older messages on " + joined(queue.path("messages_on")));
-            }
+            lines.append(details.apply(queue));
         }
         int more = group.path("count").asInt(0) - group.path("queues").size();
         return lines + (more > 0 ? "\n  and " + more + " more" : "");
+    }
+
+    private static String outcome(JsonNode queue) {
+        JsonNode absent = queue.path("messages_on");
+        return (queue.hasNonNull("leader") ? ", led by " + Texts.plain(queue.path("leader")) : "")
+                + (absent.isEmpty() ? "" : ", older messages on " + joined(absent));
+    }
+
+    private static String amount(JsonNode queue) {
+        return queue.hasNonNull("messages") ? ": about " + Texts.plain(queue.path("messages")) : ": number unknown";
     }
 
     private static String joined(JsonNode names) {

@@ -24,6 +24,7 @@ import io.leveret.node.control.resource.MaintenanceResource;
 import io.leveret.node.control.resource.MemberResource;
 import io.leveret.node.control.resource.MessageResource;
 import io.leveret.node.control.resource.MetricHistoryResource;
+import io.leveret.node.control.resource.MirrorSyncResource;
 import io.leveret.node.control.resource.MoveResource;
 import io.leveret.node.control.resource.NodeResource;
 import io.leveret.node.control.resource.OverviewResource;
@@ -82,6 +83,7 @@ public final class ControlApi {
         new FeatureResource(resources).addTo(routes);
         new SafetyResource(resources).addTo(routes);
         new TimelineResource(resources).addTo(routes);
+        new MirrorSyncResource(resources).addTo(routes);
         new HealthResource(resources, clock).addTo(routes);
         new ConnectionResource(resources).addTo(routes);
         new QueueResource(resources).addTo(routes);

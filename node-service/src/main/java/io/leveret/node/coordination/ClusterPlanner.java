@@ -5,7 +5,6 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.LeaderMoves;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementForecast;
 import io.leveret.node.cluster.placement.Rebalancing;
@@ -69,10 +68,5 @@ public final class ClusterPlanner implements ControlScope.Planner {
         if (running != null) {
             running.bringBack(queues);
         }
-    }
-
-    @Override
-    public List<NodeName> target(ClusterImage image, QueuePlacement queue) {
-        return forecast.target(image, queue);
     }
 }

@@ -1,18 +1,17 @@
 package io.leveret.node.lifecycle;
 
 import io.leveret.model.Causes;
+import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.model.definition.MirroringPolicy;
-import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.PolicyMatchers;
-import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationStatus;
+import io.leveret.node.cluster.safety.Forecast;
+import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Pause;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,7 +30,6 @@ public final class SyncBeforeStop {
     private final MetadataStore store;
     private final LocalReplicas replicas;
     private final NodeClock clock;
-    private final PolicyMatchers policies = new PolicyMatchers();
 
     public SyncBeforeStop(MetadataStore store, LocalReplicas replicas, NodeClock clock) {
         this.store = store;
@@ -66,22 +64,17 @@ public final class SyncBeforeStop {
         if (!store.hasMajority()) {
             return null;
         }
-        ClusterImage image = store.cluster();
-        for (QueuePlacement each : image.ledWithoutSuccessor(store.localNode())) {
-            if (each.mirrors().stream().anyMatch(image::isLive)
-                    && (isAutomatic(image, each.queue()) || isSynchronising(each.queue(), end))) {
-                return each.queue();
+        NodeName self = store.localNode();
+        for (QueueCondition each :
+                new Forecast(store.cluster(), Forecast.Departure.STOP, List.of(self)).mirrorCritical()) {
+            QueueName queue = each.placement().queue();
+            if (each.placement().isLedBy(self)
+                    && each.hasLiveMirror()
+                    && (each.isSyncAutomatic() || isSynchronising(queue, end))) {
+                return queue;
             }
         }
         return null;
-    }
-
-    private boolean isAutomatic(ClusterImage image, QueueName name) {
-        QueueDefinition queue = image.definitions().queue(name);
-        MirroringPolicy policy = queue == null
-                ? null
-                : policies.forQueue(image.definitions(), queue).mirroring();
-        return policy != null && policy.isSyncAutomatic();
     }
 
     private boolean isSynchronising(QueueName queue, long end)

@@ -52,6 +52,8 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
         long leaderless = queues.stream().filter(each -> each.leader() == null).count();
         long abandoned =
                 queues.stream().mapToLong(each -> each.abandoned().size()).sum();
+        long incomplete = new Safety(image)
+                .incomplete().values().stream().flatMap(List::stream).distinct().count();
         out.gauge("leveret_cluster_nodes", "Nodes of the cluster", image.nodes().size())
                 .gauge("leveret_cluster_nodes_up", "Nodes that the cluster has recorded as up", live)
                 .gauge(
@@ -59,6 +61,10 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                         "Nodes that the cluster has recorded as down",
                         image.nodes().size() - live)
                 .gauge("leveret_cluster_queues_leaderless", "Queues that no replica may lead", leaderless)
+                .gauge(
+                        "leveret_cluster_queues_incomplete",
+                        "Queues whose older messages may be only on an absent node",
+                        incomplete)
                 .gauge(
                         "leveret_cluster_replicas_abandoned",
                         "Replicas with messages that a leader may lack",
@@ -92,7 +98,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                 .gauge(
                         "leveret_queue_unprotected",
                         "Mirrored queues with no mirror in sync",
-                        queue -> safety.isUnprotected(queue.placement()) ? 1 : 0)
+                        queue -> safety.of(queue.placement()).isUnprotected() ? 1 : 0)
                 .gauge(
                         "leveret_queue_last_commit_age_seconds",
                         "Time since the last commit",

@@ -18,14 +18,15 @@ final class Drain {
 
     Drain(SimulatedCluster cluster, SimulatedReplica leader) {
         this.cluster = cluster;
-        List<SimulatedNode> subscribed = cluster.nodes.stream()
-                .filter(each -> each.client().isSubscribed())
-                .toList();
-        List<SimulatedNode> candidates = subscribed.isEmpty() ? cluster.nodes : subscribed;
+        List<SimulatedNode> alive =
+                cluster.nodes.stream().filter(each -> each.isAlive).toList();
+        List<SimulatedNode> subscribed =
+                alive.stream().filter(each -> each.client().isSubscribed()).toList();
+        List<SimulatedNode> candidates = subscribed.isEmpty() ? alive : subscribed;
         consumer = candidates.get(cluster.drainRandom.nextInt(candidates.size()));
         waiting = new HashSet<>();
         leader.state.queue().live().forEach(entry -> waiting.add(entry.id()));
-        for (SimulatedNode each : cluster.nodes) {
+        for (SimulatedNode each : alive) {
             if (each != consumer) {
                 each.inBatch(() -> each.client().unsubscribe());
             }
@@ -45,6 +46,10 @@ final class Drain {
         if (!taken.add(id)) {
             throw new Violation("I5 " + id + " came again, though its ack had reached the leader");
         }
+    }
+
+    Set<MessageId> taken() {
+        return taken;
     }
 
     boolean isDone(SimulatedReplica leader) {

@@ -136,9 +136,6 @@ final class Faults {
         } else if (cluster.hasPolicyChanges) {
             if (cluster.random.nextInt(3) == 0) {
                 cluster.toggleSynchronisation();
-                cluster.nodes.stream()
-                        .filter(each -> each.replica != null && each.replica.leader != null)
-                        .forEach(each -> each.inBatch(() -> each.replica.leader.configure(cluster.settings())));
             }
             cluster.metadata.command(new ClusterCommand.RemoveReplica(List.of(new ClusterCommand.RemoveReplica.Step(
                     placement.incarnation(), node.name, placement.version(), cluster.random.nextInt(10) == 0))));

@@ -4,108 +4,212 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.WhatIf.Effect;
+import io.leveret.model.view.SafetyView;
+import io.leveret.model.view.Verdict;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.Seams;
+import io.leveret.node.cluster.safety.DrainForecast;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Forecast.Departure;
+import io.leveret.node.cluster.safety.PolicyForecast;
+import io.leveret.node.cluster.safety.QueueCondition;
+import io.leveret.node.cluster.safety.QueueVerdicts;
 import io.leveret.node.cluster.safety.Safety;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random faults leave a queue in some state. The test asks for a {@link Forecast}, takes those nodes away, and compares the
- * forecast with the messages that the next leader really has.
+ * A random policy and random faults leave a queue in some state. The test then asks what another policy, a drain and the
+ * departure of some nodes would do. It does each, and compares. In the end a consumer takes what the queue still has.
  */
 class ForecastSimulationTest {
     private static final Seeds SEEDS = new Seeds(ForecastSimulationTest.class, "sim", 600);
-    private static final int CALM_STEPS = 3_000;
-
-    /** @param lacksMessages whether the next leader lacks some of the former one's */
-    private record Round(Effect predicted, boolean lacksMessages) {}
 
     @Test
     void noForecastIsMoreHopefulThanWhatHappens() {
-        Map<Round, Long> rounds = SEEDS.all().stream()
-                .flatMap(seed -> SEEDS.run(seed, ForecastSimulationTest::round).stream())
-                .collect(Collectors.groupingBy(each -> each, Collectors.counting()));
-        System.out.println(rounds);
+        Map<String, Long> outcomes = SEEDS.all().stream()
+                .flatMap(seed -> SEEDS.run(seed, each -> new Round(each).run()).stream())
+                .collect(Collectors.groupingBy(each -> each, TreeMap::new, Collectors.counting()));
+        outcomes.forEach((outcome, count) -> System.out.println(count + "\t" + outcome));
         if (!SEEDS.isTraced()) {
-            assertThat(rounds)
+            assertThat(outcomes)
                     .containsKeys(
-                            new Round(Effect.INCOMPLETE, true),
-                            new Round(Effect.FAILS_OVER, false),
-                            new Round(Effect.STOPS, false));
+                            "policy: stays unsynchronised",
+                            "policy: in sync",
+                            "drain: moves",
+                            "drain: stays",
+                            "INCOMPLETE: messages are missing",
+                            "count: exact",
+                            "FAILS_OVER: all messages",
+                            "NACKS: all messages",
+                            "STOPS: no leader");
         }
     }
 
-    private static Optional<Round> round(long seed) {
-        SimulatedCluster cluster = new SimulatedCluster(seed, new Seams(List.of()), SEEDS.isTraced());
-        cluster.build();
-        for (int step = cluster.random.nextInt(1_000); step > 0; step--) {
-            cluster.faultyStep();
-        }
-        cluster.calm(CALM_STEPS);
-        ClusterImage image = cluster.metadata.newest();
-        QueuePlacement queue = image.placement(SimulatedCluster.QUEUE);
-        // Before the leader is quiet, it has messages that are not confirmed.
-        if (queue == null
-                || !queue.isOpened()
-                || cluster.metadata.isBusy()
-                || !cluster.leadingReplica().leader.isQuiet()) {
-            return Optional.empty();
-        }
-        List<MessageId> backlog = new ArrayList<>();
-        cluster.leadingReplica().state.queue().live().forEach(entry -> backlog.add(entry.id()));
-        List<SimulatedNode> going = new ArrayList<>(cluster.nodes.stream()
-                .filter(each -> each.isAlive && cluster.random.nextInt(4) < (queue.isLedBy(each.name) ? 3 : 1))
-                .toList());
-        List<NodeName> names = going.stream().map(each -> each.name).toList();
-        Departure departure = cluster.random.nextInt(3) == 0 ? Departure.STOP : Departure.LOSS;
-        Forecast forecast = new Forecast(image, departure, names);
-        if (queue.inSync().equals(queue.nodes()) && queue.abandoned().isEmpty() && !names.containsAll(queue.nodes())) {
-            assertThat(forecast.effectOn(queue)).as("with all mirrors in sync").isIn(Effect.NONE, Effect.FAILS_OVER);
-            assertThat(forecast.mirrorCritical()).isEmpty();
+    private static final class Round {
+        private final SimulatedCluster cluster;
+        private final SimulatedPolicies policies;
+        private final List<String> outcomes = new ArrayList<>();
+
+        Round(long seed) {
+            cluster =
+                    new SimulatedCluster(seed, new Seams(List.of()), SEEDS.isTraced(), SimulatedCluster.Role.FORECAST);
+            policies = new SimulatedPolicies(cluster);
         }
 
-        // The cluster may notice the nodes in any order.
-        Collections.shuffle(going, cluster.random);
-        for (SimulatedNode each : going) {
-            each.crash();
-            cluster.apply(
-                    departure == Departure.STOP
-                            ? new ClusterCommand.NodeLeaving(each.name, each.boot)
-                            : new ClusterCommand.NodeDown(each.name, each.boot));
+        List<String> run() {
+            cluster.build();
+            policies.apply(policies.random());
+            for (int step = cluster.random.nextInt(1_000); step > 0; step--) {
+                cluster.faultyStep();
+            }
+            policies.settle();
+            if (isLed() && cluster.random.nextInt(3) != 0) {
+                changePolicy();
+            }
+            if (isLed() && cluster.random.nextInt(4) == 0) {
+                drainLeader();
+            }
+            if (isLed()) {
+                takeNodesAway();
+            }
+            return outcomes;
         }
-        cluster.calm(CALM_STEPS);
-        return Optional.of(compare(forecast, queue, backlog, cluster));
-    }
 
-    private static Round compare(
-            Forecast forecast, QueuePlacement before, List<MessageId> backlog, SimulatedCluster cluster) {
-        Effect predicted = forecast.effectOn(before);
-        QueuePlacement after = cluster.metadata.newest().placement(before.incarnation());
-        boolean isLed = after != null && after.leader() != null;
-        boolean lacksMessages =
-                isLed && !backlog.stream().allMatch(id -> Seams.knows(cluster.leadingReplica().state, id));
-        if (!isLed) {
-            assertThat(predicted).isLessThanOrEqualTo(after == null ? Effect.DELETED : Effect.STOPS);
-        } else if (lacksMessages) {
-            assertThat(predicted).isEqualTo(Effect.INCOMPLETE);
-            assertThat(new Safety(cluster.metadata.newest()).incomplete()).isNotEmpty();
-        } else {
-            assertThat(predicted).isNotIn(Effect.DELETED, Effect.STOPS);
+        private ClusterImage image() {
+            return cluster.metadata.newest();
         }
-        if (!isLed || lacksMessages) {
-            assertThat(forecast.mirrorCritical()).as("the health check").containsExactly(before);
+
+        private @Nullable QueuePlacement queue() {
+            return image().placement(SimulatedCluster.QUEUE);
         }
-        return new Round(predicted, lacksMessages);
+
+        private boolean isLed() {
+            return queue() != null && queue().leader() != null;
+        }
+
+        private boolean isNacking() {
+            return queue().inSync().size() < cluster.settings().inSyncMin();
+        }
+
+        private Set<MessageId> backlog() {
+            Set<MessageId> ids = new HashSet<>();
+            cluster.leadingReplica().state.queue().live().forEach(entry -> ids.add(entry.id()));
+            return ids;
+        }
+
+        private void changePolicy() {
+            ClusterCommand change = policies.random();
+            ClusterImage next = image().apply(image().index() + 1, change).image();
+            Set<MessageId> backlog = backlog();
+            boolean wasNacking = isNacking();
+            PolicyForecast preview =
+                    PolicyForecast.of(new Safety(image()).of(queue()), new Safety(next).of(queue()), backlog.isEmpty());
+
+            policies.apply(change);
+            boolean isNackingAtOnce = isNacking() && !backlog.isEmpty();
+            policies.settle();
+
+            assertThat(backlog()).as("a policy takes no messages").containsAll(backlog);
+            // An incomplete queue keeps its surplus mirrors for now, so there the warning may come early.
+            if (!wasNacking && (queue().abandoned().isEmpty() || !preview.beginsToNack())) {
+                assertThat(preview.beginsToNack()).as("begins to nack").isEqualTo(isNackingAtOnce || isNacking());
+            }
+            if (!preview.staysUnsynchronised()) {
+                assertThat(queue().inSync())
+                        .containsAll(preview.target().stream()
+                                .filter(image()::isLive)
+                                .toList());
+                assertThat(queue().leader()).isEqualTo(preview.target().get(0));
+            }
+            assertThat(queue().nodes()).containsAll(preview.target());
+            outcomes.add(
+                    !preview.staysUnsynchronised()
+                            ? "policy: in sync"
+                            : new Safety(image()).of(queue()).needsManualSync()
+                                    ? "policy: stays unsynchronised"
+                                    : "policy: in sync, despite a warning");
+        }
+
+        private void drainLeader() {
+            NodeName leader = queue().leader();
+            DrainForecast forecast = DrainForecast.of(image(), leader, false);
+            cluster.apply(new ClusterCommand.SetDraining(leader, true));
+            policies.settle();
+            assertThat(forecast.staying()).hasSize(queue().isLedBy(leader) ? 1 : 0);
+            outcomes.add(forecast.staying().isEmpty() ? "drain: moves" : "drain: stays");
+        }
+
+        private void takeNodesAway() {
+            QueuePlacement before = queue();
+            QueueCondition condition = new Safety(image()).of(before);
+            Set<MessageId> backlog = backlog();
+            List<SimulatedNode> going = new ArrayList<>(cluster.nodes.stream()
+                    .filter(each -> each.isAlive && cluster.random.nextInt(4) < (before.isLedBy(each.name) ? 3 : 1))
+                    .toList());
+            List<NodeName> names = going.stream().map(each -> each.name).toList();
+            Departure departure = cluster.random.nextInt(3) == 0 ? Departure.STOP : Departure.LOSS;
+            Forecast forecast = new Forecast(image(), departure, names);
+            Effect predicted = forecast.effectOn(condition);
+            boolean isCritical = !forecast.mirrorCritical().isEmpty();
+            SafetyView verdict = new QueueVerdicts(image(), image().nodes().keySet(), true)
+                    .of(condition, QueueVerdicts.LeaderState.SERVING);
+            if (before.inSync().equals(before.nodes()) && !names.containsAll(before.nodes())) {
+                assertThat(predicted).as("with all mirrors in sync").isIn(Effect.NONE, Effect.FAILS_OVER, Effect.NACKS);
+                assertThat(isCritical).isFalse();
+            }
+
+            // The cluster may notice the nodes in any order.
+            Collections.shuffle(going, cluster.random);
+            for (SimulatedNode each : going) {
+                each.crash();
+                cluster.apply(
+                        departure == Departure.STOP
+                                ? new ClusterCommand.NodeLeaving(each.name, each.boot)
+                                : new ClusterCommand.NodeDown(each.name, each.boot));
+            }
+            boolean isLed = isLed();
+            Effect happened = !isLed ? (queue() == null ? Effect.DELETED : Effect.STOPS) : afterFailover(backlog);
+            assertThat(predicted).isLessThanOrEqualTo(happened);
+            if (names.size() == 1 && verdict.knownReason().verdict() == Verdict.SAFE) {
+                assertThat(happened).as("the verdict was safe").isEqualTo(Effect.NONE);
+            }
+            if (happened.compareTo(Effect.STOPS) <= 0 && before.replicas().size() > 1) {
+                assertThat(isCritical).as("the health check").isTrue();
+            }
+            outcomes.add(predicted + ": "
+                    + (!isLed ? "no leader" : happened == Effect.INCOMPLETE ? "messages are missing" : "all messages"));
+        }
+
+        /** {@code NONE} if the queue goes on with all messages, whoever leads it. */
+        private Effect afterFailover(Set<MessageId> backlog) {
+            boolean isNacking = isNacking();
+            policies.settle();
+            long estimate = cluster.leadingReplica().state.gaps();
+            Set<MessageId> missing = new HashSet<>(backlog);
+            missing.removeAll(cluster.consumeAll());
+            if (missing.isEmpty()) {
+                return isNacking ? Effect.NACKS : Effect.NONE;
+            }
+            assertThat(new Safety(image()).incomplete()).isNotEmpty();
+            outcomes.add("count: "
+                    + (estimate == 0
+                            ? "unknown"
+                            : estimate == missing.size()
+                                    ? "exact"
+                                    : estimate > missing.size() ? "too high" : "too low"));
+            return Effect.INCOMPLETE;
+        }
     }
 }

@@ -3,7 +3,7 @@ package io.leveret.node.simulation;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.OnlyCopy;
+import io.leveret.node.cluster.safety.OnlyCopy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

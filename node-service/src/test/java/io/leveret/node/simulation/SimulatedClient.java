@@ -303,7 +303,8 @@ final class SimulatedClient {
                             epoch,
                             node.boot * 1_000_000 + session,
                             1 + node.cluster.random.nextInt(3),
-                            node.cluster.random.nextInt(8) == 0));
+                            node.cluster.random.nextInt(8) == 0
+                                    && node.cluster.role != SimulatedCluster.Role.FORECAST));
         }
     }
 

@@ -9,6 +9,7 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Feature;
@@ -88,7 +89,7 @@ final class SimulatedCluster {
     final boolean hasQueueChanges;
     final boolean hasDamage;
     private final boolean isSlowDisk;
-    private final int inSyncMin;
+    private int inSyncMin;
     private final double faultRate;
     private final double metadataRate;
     private final long mirrorDeadline;
@@ -114,6 +115,8 @@ final class SimulatedCluster {
         NEIGHBOUR,
         SOURCE,
         TARGET,
+        /** Messages stay until the end, so that a forecast can be compared with them. */
+        FORECAST,
         /** One of an active and a passive cluster. */
         SITE;
 
@@ -154,14 +157,16 @@ final class SimulatedCluster {
         this.isTraced = isTraced;
         metadata = new SimulatedMetadata(random);
         int drawn = random.nextInt(6) == 0 ? 2 : random.nextInt(5) == 0 ? 4 : 3;
-        int count = role == Role.NONE ? drawn : 3;
+        int count = role == Role.NONE || role == Role.FORECAST ? drawn : 3;
         network = new SimulatedNetwork(role == Role.CHANGING ? MemberChanges.NODES_EVER_MAX : count);
         isUncleanAllowed = random.nextBoolean();
         Map<String, Object> length = random.nextInt(3) == 0
                 ? Map.of("x-max-length", 3L)
                 : random.nextInt(6) == 0 ? Map.of("x-max-length", 4L, "x-overflow", "reject-publish") : Map.of();
         limits = new Limits(
-                new Random(seed * 0x9E3779B97F4A7C15L + 6), role.isDeadLettering() || !seams.isWhole(), length);
+                new Random(seed * 0x9E3779B97F4A7C15L + 6),
+                role.isDeadLettering() || role == Role.FORECAST || !seams.isWhole(),
+                role == Role.FORECAST ? Map.of() : length);
         queueSettings = role == Role.SOURCE ? SimulatedDeadLetters.sourceSettings(random) : limits.settings();
         isDurable = random.nextInt(8) != 0 || role.isDeadLettering();
         double part = List.of(0.0, 0.3, 0.7).get(random.nextInt(3));
@@ -178,7 +183,7 @@ final class SimulatedCluster {
         metadataRate = random.nextInt(3) == 0 ? .02 : .1;
         isVicious = random.nextInt(3) == 0;
         mirrorDeadline = STEP_NANOS * (random.nextInt(3) == 0 || isVicious ? 500 : 60);
-        isConsumedAtRest = random.nextBoolean() || role == Role.TARGET;
+        isConsumedAtRest = (random.nextBoolean() && role != Role.FORECAST) || role == Role.TARGET;
         consumeRate = random.nextInt(3) == 0 ? .1 : 1;
         if (random.nextInt(3) == 0 || isVicious) {
             network.slowDown(random);
@@ -220,7 +225,15 @@ final class SimulatedCluster {
     }
 
     void toggleSynchronisation() {
-        isAutomatic = !isAutomatic;
+        configure(inSyncMin, !isAutomatic);
+    }
+
+    void configure(int newInSyncMin, boolean isSyncAutomatic) {
+        inSyncMin = newInSyncMin;
+        isAutomatic = isSyncAutomatic;
+        nodes.stream()
+                .filter(each -> each.replica != null && each.replica.leader != null)
+                .forEach(each -> each.inBatch(() -> each.replica.leader.configure(settings())));
     }
 
     Ledger ledger(long incarnation) {
@@ -465,6 +478,19 @@ final class SimulatedCluster {
             }
         }
         throw isAtRest() ? last.stuck(leadingReplica()) : noRest();
+    }
+
+    /** Like {@link #drain}, while nodes may be down. Returns what the consumer got. */
+    Set<MessageId> consumeAll() {
+        Drain last = new Drain(this, leadingReplica());
+        drain = last;
+        for (int step = 0; step < REST_STEPS; step++) {
+            if (last.isDone(leadingReplica()) && leadingReplica().leader.isQuiet()) {
+                return last.taken();
+            }
+            step();
+        }
+        throw last.stuck(leadingReplica());
     }
 
     Violation noRest() {

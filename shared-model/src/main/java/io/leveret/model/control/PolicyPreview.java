@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param weakened mirrored queues that would confirm with fewer copies, or let a mirror lead that is not in sync
  * @param deadLettersLost queues that would lose their dead-letter exchange, or its strategy {@code at-least-once}
  * @param alternatesLost exchanges that would lose their alternate exchange
- * @param unsynchronised queues whose mirrors would lack the backlog until an operator synchronises them
+ * @param unsynchronised queues whose mirrors would lack the backlog until an operator synchronises them; null from a node
+ *     before release 1.1.0, which cannot tell
  * @param withoutMirror queues that would have no mirror, although their policy asks for one
  * @param ties policies of equal priority that match the same queues
  * @param queues at most 100 of the queues that would change, beginning with the less safe ones
@@ -41,7 +42,7 @@ public record PolicyPreview(
         int weakened,
         @JsonProperty("dead_letters_lost") int deadLettersLost,
         @JsonProperty("alternates_lost") int alternatesLost,
-        int unsynchronised,
+        @Nullable Integer unsynchronised,
         @JsonProperty("without_mirror") int withoutMirror,
         List<PolicyTie> ties,
         List<QueueChange> queues) {

@@ -50,6 +50,11 @@ public record WhatIf(
         public boolean isHarmful() {
             return compareTo(NACKS) <= 0;
         }
+
+        /** Its name in JSON. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /**
@@ -67,7 +72,7 @@ public record WhatIf(
             List<AffectedQueue> queues) {
         public static Affected of(Effect effect, int count, List<AffectedQueue> queues) {
             String summary = count + (count == 1 ? " queue would " : " queues would ") + effect.predicate;
-            return new Affected(effect.name().toLowerCase(Locale.ROOT), effect.isHarmful(), count, summary, queues);
+            return new Affected(effect.word(), effect.isHarmful(), count, summary, queues);
         }
 
         private Affected naming(Predicate<String> vhosts) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     synchronised}, {@code down} (its node does not run) or {@code broken} (it takes no part after a fault)
  * @param isInSync whether confirms wait for this copy
  * @param isRunning whether the node runs
- * @param behind the number of messages that this copy lacks; absent when unknown
+ * @param behind the number of messages that this copy lacks, which for the leader of an incomplete queue is an estimate; absent
+ *     when unknown
  * @param sync the progress of a running or paused synchronisation; absent when there is none
  * @param downSince when the node went down, in milliseconds since 1970; absent when it runs
  * @param reason why the copy is broken, paused or lagging, or which messages damage on disk has taken from it; absent

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param isLeaderOpen whether the leader has read its messages and serves clients
  * @param abandoned the number of replicas that may have messages which the leader lacks
  * @param messagesOn those of their nodes that are absent, if any: the queue is incomplete then
+ * @param safety the node's verdict; absent before release 1.1.0
  * @param replicas every copy, the leader first
  */
 public record ReplicationView(
@@ -22,4 +23,5 @@ public record ReplicationView(
         @JsonProperty("messages_on") @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         List<String> messagesOn,
 
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SafetyView safety,
         List<ReplicaView> replicas) {}

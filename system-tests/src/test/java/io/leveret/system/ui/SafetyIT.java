@@ -11,6 +11,8 @@ import io.leveret.system.harness.OnSharedCluster;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,18 +65,24 @@ class SafetyIT {
                     .as("no other node answers for it")
                     .isEqualTo(503);
             operator.opens("/queues/%2F/" + QUEUE);
-            operator.reads("#verdict", "Incomplete", LEADER, "keep its disk");
+            operator.reads("#verdict", "Incomplete", "about 120 older messages only on " + LEADER, "keep its disk");
             operator.picture("safety-queue");
             operator.opens("/");
-            assertThat(operator.reads("#safety", "Incomplete", "keep its disk")).doesNotContain("nothing lost");
+            assertThat(operator.reads("#safety", "about 120 older messages", "Incomplete", "keep its disk"))
+                    .doesNotContain("with all messages");
             operator.picture("safety-overview");
         }
         assertThat(messages()).isZero();
         assertThat(cluster.ctl(1, "cluster_status").out())
-                .containsSubsequence("Incomplete queues", LEADER, "keep its disk", QUEUE);
-        assertThat(cluster.folder().resolve("rabbit" + cluster.leader(QUEUE) + ".log"))
+                .containsSubsequence("Incomplete queues", LEADER, "keep its disk", QUEUE, "about 120");
+        Path log = cluster.folder().resolve("rabbit" + cluster.leader(QUEUE) + ".log");
+        await().untilAsserted(() -> assertThat(log)
                 .content()
-                .containsPattern("unclean promotion.*" + QUEUE + ".*" + LEADER);
+                .containsPattern("unclean promotion.*" + QUEUE + ".*" + LEADER)
+                .containsPattern("incomplete: about 120 .*" + QUEUE + ".*" + LEADER));
+        assertThat(cluster.request(cluster.metricsUrl(1), "GET", "", Duration.ofSeconds(60))
+                        .body())
+                .containsPattern("leveret_cluster_queues_incomplete\\S* 1");
 
         cluster.restart(3);
         await().until(() -> messages() == MESSAGES);
@@ -93,6 +101,48 @@ class SafetyIT {
                 .contains("1 queue stay unsynchronised");
         await().until(() ->
                 cluster.get("/api/queues/%2F/" + QUEUE).path("slave_nodes").size() == 2);
+    }
+
+    @Test
+    void thePolicyPageOffersToSynchroniseWhatItLeavesBehind() throws Exception {
+        try (Operator operator = new Operator(cluster)) {
+            operator.logsIn();
+            mirrorWithoutSynchronising(operator);
+            operator.opens("/policies");
+            operator.reads("#pending-sync", "Policy seed in / leaves mirrors of 1 queue unsynchronised");
+            operator.picture("safety-sync-now");
+            operator.clicks("Synchronise now");
+            operator.reads("main", "Synchronisation has started for 1 queue.");
+            cluster.awaitInSync(QUEUE, 2);
+            operator.opens("/");
+            operator.reads("#safety", "1 queue would survive");
+        }
+        cluster.kill(3);
+        await().ignoreExceptions().until(() -> messages() == MESSAGES);
+    }
+
+    @Test
+    void aNodeThatIsDownIsNeitherLeaderNorMirrorOfItsUnmirroredQueue() throws Exception {
+        cluster.kill(3);
+        await().until(() ->
+                cluster.get("/api/queues/%2F/" + QUEUE).path("state").asString().equals("down"));
+        try (Operator operator = new Operator(cluster)) {
+            operator.logsIn();
+            operator.opens("/queues");
+            assertThat(operator.reads("main", QUEUE, "rabbit3 down", "no mirrors"))
+                    .doesNotContain("rabbit3 leads");
+            operator.picture("safety-node-down");
+        }
+    }
+
+    @Test
+    void anAdminForSeveralNodesNamesTheOneThatItAnswersFor() throws Exception {
+        String path = "/api/health/checks/node-is-quorum-critical";
+        HttpResponse<String> any = get(path, "guest:guest");
+        assertThat(any.body()).contains(any.headers().firstValue("Leveret-Node").orElseThrow());
+        HttpResponse<String> named = get(path + "?node=" + LEADER, "guest:guest");
+        assertThat(named.headers().firstValue("Leveret-Node")).hasValue(LEADER);
+        assertThat(named.body()).isEqualTo("{\"status\":\"ok\"}");
     }
 
     @Test
@@ -127,13 +177,16 @@ class SafetyIT {
         assertThat(cluster.api("GET", path, "").body()).contains("\"majority\":false", QUEUE);
 
         cluster.api("PUT", "/api/users/watcher", "{\"password\":\"p\",\"tags\":\"monitoring\"}");
-        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.adminUrl() + path))
-                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("watcher:p".getBytes()))
-                .build();
-        String seen =
-                cluster.http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        String seen = get(path, "watcher:p").body();
         cluster.api("DELETE", "/api/users/watcher", "");
         assertThat(seen).contains("\"safe\":false", "would stop").doesNotContain(QUEUE);
+    }
+
+    private HttpResponse<String> get(String path, String login) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.adminUrl() + path))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes()))
+                .build();
+        return cluster.http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     private int check(String name, int node) throws Exception {

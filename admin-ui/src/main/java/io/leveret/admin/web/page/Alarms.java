@@ -2,10 +2,10 @@ package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.Advice;
-import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
+import io.leveret.model.view.SafetyReason;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +29,7 @@ public final class Alarms {
         banners.add(new Banner(
                 "The cluster has no majority and is paused",
                 "No queue takes or delivers messages, and nothing can be changed. "
-                        + Advice.of(QueueSafety.Reason.NO_MAJORITY, cluster)
+                        + Advice.of(SafetyReason.NO_MAJORITY, cluster)
                         + " The cluster resumes automatically when a majority of its nodes reach each other. "
                         + LAST_RESORT));
         banners.addAll(of(cluster.nodes(), cluster, false));

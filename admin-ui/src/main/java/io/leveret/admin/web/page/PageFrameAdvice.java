@@ -10,6 +10,7 @@ import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
+import io.leveret.model.view.Verdict;
 import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpSession;
@@ -50,8 +51,7 @@ class PageFrameAdvice implements ClusterCache {
     private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** How many queues of each vhost have each verdict, and the lists that this was computed from. */
-    private record Counted(
-            List<QueueGroup> queues, ClusterState nodes, Map<String, Map<QueueSafety.Verdict, Long>> verdicts) {}
+    private record Counted(List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
 
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
@@ -117,7 +117,7 @@ class PageFrameAdvice implements ClusterCache {
     }
 
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
-    private Map<String, Map<QueueSafety.Verdict, Long>> verdictsByVhost(ClusterState nodes) {
+    private Map<String, Map<Verdict, Long>> verdictsByVhost(ClusterState nodes) {
         List<QueueGroup> queues = queueList.groups();
         Counted known = counted.get();
         if (known == null || known.queues() != queues || known.nodes() != nodes) {

@@ -1,11 +1,15 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.safety.QueueSafety.Verdict;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.view.SafetyReason;
+import io.leveret.model.view.Verdict;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** The words and colours of verdicts, so that all pages show the same. */
 public final class Verdicts {
@@ -20,6 +24,7 @@ public final class Verdicts {
             case INCOMPLETE -> Pill.of("bad", "Incomplete");
             case AT_RISK -> Pill.of("warn", "At risk");
             case ONE_COPY -> Pill.of("warn", "One copy");
+            case UNKNOWN -> Pill.of("warn", "Unknown");
             case TEMPORARY -> Pill.of("", "Temporary");
             case SAFE -> Pill.of("ok", "Safe");
         };
@@ -31,7 +36,7 @@ public final class Verdicts {
     }
 
     /** Ends a sentence that begins with "3 queues have" or "This queue has". */
-    public static String finding(QueueSafety.Reason reason) {
+    public static String finding(SafetyReason reason, List<QueueSafety> queues) {
         return switch (reason) {
             case NO_LEADER -> "no leader";
             case LEADER_BROKEN -> "a broken leader";
@@ -39,10 +44,12 @@ public final class Verdicts {
             case LEADER_PAUSED -> "a leader on a paused node";
             case TOO_FEW_IN_SYNC -> "too few in-sync replicas, so publishes are nacked";
             case ALARM -> "stopped taking publishes, because of an alarm";
-            case MESSAGES_AWAY -> "an unknown number of older messages on an absent node";
+            case MESSAGES_AWAY -> absentMessages(queues);
             case MIRRORS_AWAY -> "no working mirror";
             case NOT_SYNCHRONISED -> "no synchronised mirror";
             case SYNCING -> "no mirror in sync yet";
+            case MIRROR_SILENT -> "a mirror on a node that does not respond";
+            case NOT_REPORTED -> "no verdict, because the node that responded runs an earlier release";
             case NO_SPARE_NODE -> "a mirror in sync, but the loss of one more node would pause the cluster";
             case NO_SPARE_COPY -> "a mirror in sync, but with one replica less publishes would be nacked";
             case NO_POLICY -> "no mirroring policy";
@@ -51,6 +58,19 @@ public final class Verdicts {
             case TEMPORARY -> "no need of a mirror: exclusive and reply queues end with their clients";
             case MIRRORED -> "a mirror in sync";
         };
+    }
+
+    /** "about 120 older messages only on rabbit1@localhost" */
+    private static String absentMessages(List<QueueSafety> queues) {
+        long known = queues.stream()
+                .mapToLong(queue -> Objects.requireNonNullElse(queue.messagesAbsent(), 0L) * queue.count())
+                .sum();
+        String nodes = String.join(" and ", Advice.disksNeeded(queues));
+        if (known == 0) {
+            return "an unknown number of older messages on " + nodes;
+        }
+        return (queues.stream().anyMatch(queue -> queue.messagesAbsent() == null) ? "at least " : "about ")
+                + Formats.count(known, "older message") + " only on " + nodes;
     }
 
     /** The worst that is true of the cluster, given the number of queues with each verdict. */
@@ -71,6 +91,9 @@ public final class Verdicts {
         }
         if (!cluster.alarmed().isEmpty()) {
             return Pill.of("bad", "publishers blocked");
+        }
+        if (counts.containsKey(Verdict.UNKNOWN)) {
+            return Pill.of("warn", "safety unknown");
         }
         if (unsafe > 0) {
             return Pill.of("warn", Formats.count(unsafe, "queue") + " not safe");

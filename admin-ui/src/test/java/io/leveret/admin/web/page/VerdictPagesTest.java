@@ -2,11 +2,19 @@ package io.leveret.admin.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
+import io.leveret.model.control.SyncRequest;
+import io.leveret.model.view.QueueView;
+import io.leveret.model.view.ReplicaView;
+import io.leveret.model.view.ReplicationView;
+import io.leveret.model.view.SafetyReason;
+import io.leveret.model.view.SafetyView;
 import io.leveret.model.view.SetAsideView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +87,66 @@ class VerdictPagesTest extends WithoutBrowserTest {
                         "leveretctl -n rabbit2@localhost discard_set_aside --all");
         logIn("pol", "pw");
         assertThat(get("/").body()).contains("id=\"totals\"").doesNotContain("set aside", "q1&#39;");
+    }
+
+    @Test
+    void anAlarmDoesNotHideThatAQueueIsIncomplete() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(Samples.alarmed(Samples.N1), Samples.node(Samples.N2, false), Samples.node(Samples.N3, true)));
+        ReplicaView leader = new ReplicaView(
+                Samples.N1, ReplicaView.LEADER, ReplicaView.State.LEADER, true, true, 120L, null, null, null);
+        SafetyView told = SafetyView.of(SafetyReason.MESSAGES_AWAY, Map.of(), false);
+        QueueView queue = Samples.with(
+                Samples.queues().get(0), new ReplicationView(4, true, 1, List.of(Samples.N2), told, List.of(leader)));
+        NODE.shows("/queues", List.of(queue)).shows("/queues/%2F/orders.new", queue);
+        logIn("guest", "pw");
+        for (String path : List.of("/", "/queues/%2F/orders.new")) {
+            assertThat(get(path).body())
+                    .as(path)
+                    .contains(">Blocked<", "about 120 older messages only on rabbit2@localhost", "keep its disk");
+        }
+        assertThat(get("/queues?reason=messages_away").body()).contains(">orders.new<");
+    }
+
+    @Test
+    void aNodeThatIsDownLeadsNothing() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(
+                        Samples.node(Samples.N1, true),
+                        Samples.node(Samples.N2, true),
+                        Samples.node(Samples.N3, false)));
+        logIn("guest", "pw");
+        assertThat(get("/queues").body()).contains("rabbit1 leads 1").doesNotContain("rabbit3 leads");
+    }
+
+    @Test
+    void onlyAdministratorsSynchroniseAndAnIncompleteStartIsNotDone() throws Exception {
+        SafetyView told = SafetyView.of(SafetyReason.NOT_SYNCHRONISED, Map.of(), true);
+        QueueView queue = Samples.queues().get(1);
+        NODE.shows(
+                "/queues",
+                List.of(Samples.with(
+                        queue,
+                        new ReplicationView(
+                                4, true, 0, null, told, queue.replication().replicas()))));
+        NODE.on("POST /mirror-sync", request -> FakeNode.json(200, new SyncRequest.Result(2, 1)));
+        logIn("pol", "pw");
+        assertThat(get("/policies").body())
+                .contains("leaves mirrors of 1 queue unsynchronised")
+                .doesNotContain("Synchronise now");
+        assertThat(post("/synchronise", Map.of("_csrf", token(get("/").body()))).statusCode())
+                .isEqualTo(403);
+        logIn("guest", "pw");
+        assertThat(get("/").body()).contains("Synchronise now");
+        String next =
+                page(post("/synchronise", Map.of("_csrf", token(get("/").body()), "in", "/", "policy", "ha-all")));
+        assertThat(NODE.changes())
+                .singleElement()
+                .extracting(FakeNode.Received::body)
+                .isEqualTo("{\"vhost\":\"/\",\"policy\":\"ha-all\"}");
+        assertThat(next).contains("started for 2 queues, but not for 1");
     }
 
     @Test

@@ -125,14 +125,6 @@ public final class ClusterImage {
         return node != null && node.isDraining();
     }
 
-    /** The queues that the node leads, and that no other live node has in sync. Queues without mirrors are among them. */
-    public List<QueuePlacement> ledWithoutSuccessor(NodeName leader) {
-        return placements.values().stream()
-                .filter(each -> each.isLedBy(leader))
-                .filter(each -> each.inSync().stream().noneMatch(node -> !node.equals(leader) && isLive(node)))
-                .toList();
-    }
-
     /** How many nodes are no witnesses, whether they run or not. */
     public int dataNodeCount() {
         return (int) nodes().values().stream().filter(each -> !each.isWitness()).count();

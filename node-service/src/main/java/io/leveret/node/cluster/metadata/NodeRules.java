@@ -6,6 +6,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
+import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterCommand.ForgetNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveCluster;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
@@ -86,14 +87,30 @@ final class NodeRules {
         List<QueueName> lost = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
-                PlacementEdit queue = new PlacementEdit(edit, placement);
-                queue.down(node, cause);
-                finish(queue, placement, lost);
+                finish(without(edit, placement, node, cause), placement, lost);
             }
         }
         lost.addAll(orphans(edit, node, null));
         deleteLost(edit, lost);
         return Outcome.UPDATED;
+    }
+
+    /** What {@link #down} makes of one queue, without putting it into the edit. Null if it deletes the queue. */
+    static @Nullable QueuePlacement afterDown(ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
+        QueueOwner owner = edit.definitions.owner(placement.queue());
+        if (owner != null && owner.node().equals(node)) {
+            return null;
+        } else if (placement.replica(node) == null) {
+            return placement;
+        }
+        PlacementEdit queue = without(edit, placement, node, cause);
+        return queue.isLost() ? null : queue.result();
+    }
+
+    private static PlacementEdit without(ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
+        PlacementEdit queue = new PlacementEdit(edit, placement);
+        queue.down(node, cause);
+        return queue;
     }
 
     static Outcome setDraining(ClusterEdit edit, SetDraining command) {

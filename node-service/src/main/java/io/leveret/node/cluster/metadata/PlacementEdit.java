@@ -55,17 +55,21 @@ final class PlacementEdit {
     /** Puts the result into the image, unless the queue is lost. The caller deletes a lost queue. */
     void finish() {
         if (!isLost) {
-            cluster.put(new QueuePlacement(
-                    before.queue(),
-                    before.incarnation(),
-                    epoch,
-                    leader,
-                    version,
-                    isOpened,
-                    lossyEpoch,
-                    isStopped,
-                    List.copyOf(replicas)));
+            cluster.put(result());
         }
+    }
+
+    QueuePlacement result() {
+        return new QueuePlacement(
+                before.queue(),
+                before.incarnation(),
+                epoch,
+                leader,
+                version,
+                isOpened,
+                lossyEpoch,
+                isStopped,
+                List.copyOf(replicas));
     }
 
     /** Whether the queue is not durable, has no leader, and no live mirror waits for one that may return. */

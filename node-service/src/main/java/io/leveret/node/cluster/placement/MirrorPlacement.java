@@ -68,11 +68,7 @@ public final class MirrorPlacement {
         if (surplus != null) {
             return new PlacementStep.Remove(surplus);
         }
-        NodeName next = betterLeader(
-                loads,
-                leader,
-                wish,
-                wish.nodes().stream().filter(queue::isInSync).toList());
+        NodeName next = betterLeader(loads, leader, wish, queue.inSync());
         return next == null ? null : new PlacementStep.Lead(next);
     }
 
@@ -89,6 +85,13 @@ public final class MirrorPlacement {
         nodes.addAll(wish.nodes());
         nodes.addAll(wish.awaited());
         return List.copyOf(nodes);
+    }
+
+    /** The node among these that would take over from the leader; null if the leader stays. */
+    public static @Nullable NodeName successor(
+            PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, List<NodeName> inSync) {
+        NodeName leader = queue.leader();
+        return leader == null ? null : betterLeader(loads, leader, wish(loads, queue, leader, policy), inSync);
     }
 
     static Wish wish(PlannedLoads loads, QueuePlacement queue, NodeName leader, @Nullable MirroringPolicy policy) {
@@ -195,11 +198,12 @@ public final class MirrorPlacement {
 
     /** The replica that should lead instead, or null. */
     private static @Nullable NodeName betterLeader(
-            PlannedLoads loads, NodeName leader, Wish wish, List<NodeName> able) {
+            PlannedLoads loads, NodeName leader, Wish wish, List<NodeName> inSync) {
         boolean isWanted = wish.wants(leader);
         if (isWanted && !loads.isDraining(leader)) {
             return null;
         }
+        List<NodeName> able = wish.nodes().stream().filter(inSync::contains).toList();
         Stream<NodeName> fit = able.stream().filter(each -> !each.equals(leader) && !loads.isDraining(each));
         if (isWanted) {
             // The node is being drained, so its queues spread over the others.

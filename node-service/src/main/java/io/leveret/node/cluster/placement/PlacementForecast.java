@@ -1,6 +1,5 @@
 package io.leveret.node.cluster.placement;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.control.LeaderMoves;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
@@ -16,23 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Predicts the placement of queues when the controller has finished, to show the effect of a change in advance. Any
- * thread.
- */
+/** Predicts the moves of a rebalance, to show them in advance. Any thread. */
 public final class PlacementForecast {
     private final PolicyMatchers matchers = new PolicyMatchers();
-
-    /** The nodes that would hold the queue in this image, the leader first. */
-    public List<NodeName> target(ClusterImage image, QueuePlacement queue) {
-        QueueDefinition definition = image.definitions().queue(queue.queue());
-        return definition == null
-                ? queue.nodes()
-                : MirrorPlacement.target(
-                        new PlannedLoads(image),
-                        queue,
-                        matchers.forQueue(image.definitions(), definition).mirroring());
-    }
 
     /** The moves of a rebalance by number, sorted by their nodes. */
     public List<LeaderMoves> rebalance(ClusterImage image) {

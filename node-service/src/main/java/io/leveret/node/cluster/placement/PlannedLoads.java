@@ -3,6 +3,7 @@ package io.leveret.node.cluster.placement;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -67,6 +68,11 @@ public final class PlannedLoads {
 
     Comparator<NodeName> byReplicas() {
         return byReplicas;
+    }
+
+    /** Counts all replicas that a queue gains on its way to these nodes. */
+    public void planned(QueuePlacement queue, List<NodeName> target) {
+        target.stream().filter(node -> queue.replica(node) == null).forEach(this::added);
     }
 
     void added(NodeName node) {

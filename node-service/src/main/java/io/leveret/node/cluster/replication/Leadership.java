@@ -19,6 +19,7 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.RecentMessages;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.ChannelKey;
 import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.cluster.replication.core.CopyCall;
@@ -266,10 +267,12 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         ReplicaState state = replica.state();
         long now = context.clock.nanoTime();
         watchCommits(now);
+        QueuePlacement placement = context.store.cluster().placement(replica.incarnation());
         return new ReplicationStatus(
                 context.store.localNode(),
                 core.epoch(),
                 state.queue().live().count(),
+                placement == null || placement.abandoned().isEmpty() ? 0 : state.gaps(),
                 state.tailEvents(),
                 commits.sinceCommit(now),
                 commits.stall(now),

@@ -8,6 +8,7 @@ import java.util.List;
  * The state of a queue's replicas, as its leader sees it.
  *
  * @param held how many messages the leader has
+ * @param lacking how many messages it is known to lack while a replica is abandoned; 0 if none, or unknown
  * @param uncommitted how many events some needed replica has not received yet
  * @param sinceCommit the time since the last commit, or since the leadership began
  * @param stall for how long events have waited without any commit
@@ -17,6 +18,7 @@ public record ReplicationStatus(
         NodeName leader,
         long epoch,
         long held,
+        long lacking,
         int uncommitted,
         Duration sinceCommit,
         Duration stall,

@@ -3,10 +3,9 @@ package io.leveret.node.cluster.safety;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.WhatIf;
 import io.leveret.model.control.WhatIf.Effect;
-import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.TrialDeparture;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stop or loss of some nodes would do. It applies the cluster's own commands to a private image, so it restates no rule
- * of promotion. Pure. One thread.
+ * What the stop or loss of some nodes would do. It applies the cluster's own rules in private, so it restates no rule of
+ * promotion. Pure. One thread.
  */
 public final class Forecast {
     /** How the nodes go, which selects the policy key for promotions. */
@@ -30,27 +29,15 @@ public final class Forecast {
     }
 
     private final List<NodeName> nodes;
+    private final TrialDeparture trial;
     private final Safety now;
     private final Safety then;
 
     public Forecast(ClusterImage image, Departure departure, List<NodeName> nodes) {
         this.nodes = nodes;
+        this.trial = new TrialDeparture(image, nodes, departure == Departure.STOP);
         this.now = new Safety(image);
-        ClusterImage after = image;
-        for (NodeName name : nodes) {
-            ClusterNode node = after.node(name);
-            if (node != null && node.isLive()) {
-                ClusterCommand command = departure == Departure.STOP
-                        ? new ClusterCommand.NodeLeaving(name, node.boot())
-                        : new ClusterCommand.NodeDown(name, node.boot());
-                ClusterImage.Applied applied = after.apply(after.index() + 1, command);
-                if (applied.fault() != null) {
-                    throw applied.fault(); // an unchanged image would read as "safe"
-                }
-                after = applied.image();
-            }
-        }
-        this.then = new Safety(after);
+        this.then = new Safety(trial.nodesAfter());
     }
 
     boolean keepsMajority(Collection<NodeName> voters) {
@@ -58,45 +45,61 @@ public final class Forecast {
     }
 
     /** What becomes of a queue of the present image, if a majority is left. */
-    public Effect effectOn(QueuePlacement queue) {
-        QueuePlacement after = after(queue);
+    public Effect effectOn(QueueCondition queue) {
+        QueueCondition after = after(queue);
+        NodeName leader = after == null ? null : after.placement().leader();
         if (after == null) {
-            return now.isTemporary(queue) ? Effect.ENDS : Effect.DELETED;
-        } else if (after.leader() == null) {
+            return queue.isTemporary() ? Effect.ENDS : Effect.DELETED;
+        } else if (leader == null) {
             return Effect.STOPS;
-        } else if (!then.messagesOn(after).isEmpty()) {
+        } else if (!after.messagesOn().isEmpty()) {
             return Effect.INCOMPLETE;
-        } else if (then.lacksQuorum(after)) {
+        } else if (after.lacksQuorum()) {
             return Effect.NACKS;
         }
-        return after.leader().equals(queue.leader()) ? Effect.NONE : Effect.FAILS_OVER;
+        return queue.placement().isLedBy(leader) ? Effect.NONE : Effect.FAILS_OVER;
     }
 
     /** The mirrored queues that work now, and would stop or lack messages because of these nodes. */
-    public List<QueuePlacement> mirrorCritical() {
-        return queues().filter(queue -> queue.leader() != null && needsTheNodes(queue) && now.isMirrored(queue))
+    public List<QueueCondition> mirrorCritical() {
+        return placements()
+                .filter(queue -> queue.leader() != null && needsTheNodes(queue))
+                .map(now::of)
+                .filter(QueueCondition::isMirrored)
+                .toList();
+    }
+
+    /** The mirrored queues with a replica on these nodes. Each may be critical, if the image may be out of date. */
+    public List<QueueCondition> mirrored() {
+        return placements()
+                .filter(queue -> nodes.stream().anyMatch(node -> queue.replica(node) != null))
+                .map(now::of)
+                .filter(QueueCondition::isMirrored)
                 .toList();
     }
 
     private boolean needsTheNodes(QueuePlacement queue) {
-        QueuePlacement after = after(queue);
+        QueuePlacement after = trial.after(queue);
         return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
     }
 
     /** The queues that have an in-sync replica on these nodes, and would have too few for a publish without it. */
-    List<QueuePlacement> quorumCritical() {
-        return queues().filter(queue -> nodes.stream().anyMatch(queue::isInSync))
+    List<QueueCondition> quorumCritical() {
+        return placements()
+                .filter(queue -> nodes.stream().anyMatch(queue::isInSync))
+                .map(now::of)
                 .filter(queue -> {
-                    QueuePlacement after = after(queue);
-                    return after == null ? now.lacksQuorum(queue) : then.lacksQuorum(after);
+                    QueueCondition after = after(queue);
+                    return after == null ? queue.lacksQuorum() : after.lacksQuorum();
                 })
                 .toList();
     }
 
     public WhatIf report(Collection<NodeName> voters) {
         boolean hasMajority = keepsMajority(voters);
-        Map<Effect, List<QueuePlacement>> byEffect = new TreeMap<>(queues().collect(
-                        Collectors.groupingBy(queue -> hasMajority ? effectOn(queue) : withoutMajority(queue))));
+        Map<Effect, List<QueuePlacement>> byEffect = new TreeMap<>(placements()
+                .collect(Collectors.groupingBy(
+                        queue -> hasMajority ? effectOn(now.of(queue)) : withoutMajority(queue))));
         byEffect.remove(Effect.NONE);
         List<WhatIf.Affected> effects = new ArrayList<>();
         byEffect.forEach((effect, queues) -> effects.add(WhatIf.Affected.of(
@@ -112,25 +115,28 @@ public final class Forecast {
 
     /** Every queue stops. But a transient one is gone with its last replica all the same. */
     private Effect withoutMajority(QueuePlacement queue) {
-        return after(queue) == null ? effectOn(queue) : Effect.STOPS;
+        return trial.after(queue) == null ? effectOn(now.of(queue)) : Effect.STOPS;
     }
 
     private WhatIf.AffectedQueue named(QueuePlacement queue, boolean hasMajority) {
-        QueuePlacement after = hasMajority ? after(queue) : null;
+        QueuePlacement after = hasMajority ? trial.after(queue) : null;
         NodeName leader = after == null ? null : after.leader();
         return new WhatIf.AffectedQueue(
                 queue.queue().vhost().value(),
                 queue.queue().value(),
                 leader == null ? null : leader.value(),
-                after == null ? List.of() : names(then.messagesOn(after)));
+                after == null ? List.of() : names(QueueCondition.messagesOn(then.image(), after)));
     }
 
-    private Stream<QueuePlacement> queues() {
+    private Stream<QueuePlacement> placements() {
         return now.image().placements().values().stream();
     }
 
-    private @Nullable QueuePlacement after(QueuePlacement queue) {
-        return then.image().placement(queue.queue());
+    private @Nullable QueueCondition after(QueueCondition queue) {
+        QueuePlacement placement = trial.after(queue.placement());
+        return placement == null
+                ? null
+                : new QueueCondition(then.loads(), queue.definition(), queue.policy(), placement);
     }
 
     private static List<String> names(List<NodeName> nodes) {

@@ -2,10 +2,8 @@ package io.leveret.node.cluster.safety;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,21 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param queues those that would refuse publishes
  * @param isLasting whether it is useless to wait, because all voters run and these queues have all their copies
  */
-public record QuorumRisk(String reason, List<QueuePlacement> queues, boolean isLasting) {
+public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isLasting) {
     /** A paused node cannot know which nodes run. */
     public static final QuorumRisk PAUSED =
             new QuorumRisk("This node has no majority of the cluster with it", List.of(), false);
 
-    /**
-     * Null if the node may stop. The only node of a cluster always may, as in RabbitMQ.
-     *
-     * @param targets the nodes that should hold a queue
-     */
-    public static @Nullable QuorumRisk ofStop(
-            NodeName node,
-            Collection<NodeName> voters,
-            ClusterImage image,
-            Function<QueuePlacement, List<NodeName>> targets) {
+    /** Null if the node may stop. The only node of a cluster always may, as in RabbitMQ. */
+    public static @Nullable QuorumRisk ofStop(NodeName node, Collection<NodeName> voters, ClusterImage image) {
         List<NodeName> others =
                 voters.stream().filter(each -> !each.equals(node)).sorted().toList();
         if (others.isEmpty()) {
@@ -37,9 +27,9 @@ public record QuorumRisk(String reason, List<QueuePlacement> queues, boolean isL
         List<NodeName> down =
                 others.stream().filter(each -> !image.isLive(each)).toList();
         Forecast forecast = new Forecast(image, Forecast.Departure.STOP, List.of(node));
-        List<QueuePlacement> queues = forecast.quorumCritical();
-        boolean isLasting =
-                down.isEmpty() && queues.stream().allMatch(each -> each.inSync().containsAll(targets.apply(each)));
+        List<QueueCondition> queues = forecast.quorumCritical();
+        boolean isLasting = down.isEmpty()
+                && queues.stream().allMatch(each -> each.placement().inSync().containsAll(each.target()));
         if (!forecast.keepsMajority(voters)) {
             String why = down.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + down;
             return new QuorumRisk("The cluster would pause without this node, because " + why, queues, isLasting);

@@ -8,9 +8,14 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.Promotion;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,29 +23,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs failovers on the node that takes over, and repeats on every node which queues are incomplete. Any thread; the reminder is
+ * Logs failovers on the node that takes over, and repeats there which queues are incomplete. Any thread; the reminder is
  * owned by its executor. Bound: a line for each kind of promotion and former leader in a command, however many queues it has.
  */
 public final class SafetyLog implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(SafetyLog.class);
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** New leaders have taken over by then, and can count what they lack. */
+    private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final int NAMED_MAX = 5;
 
     private final MetadataStore store;
+    private final Lacking lacking;
     private final SerialExecutor executor;
+    private @Nullable Cancellable reminder;
+
+    /** Asks a local leader about how many messages it lacks; 0 if that is unknown. */
+    public interface Lacking {
+        CompletionStage<Long> of(QueueName queue);
+    }
 
     private record Failover(Promotion.Kind kind, @Nullable NodeName from) {}
 
-    private SafetyLog(MetadataStore store, SerialExecutor executor) {
+    private SafetyLog(MetadataStore store, Lacking lacking, SerialExecutor executor) {
+        this.lacking = lacking;
         this.store = store;
         this.executor = executor;
     }
 
     /** It ends with the executor. */
-    public static void start(MetadataStore store, SerialExecutor executor) {
-        SafetyLog log = new SafetyLog(store, executor);
+    public static void start(MetadataStore store, Lacking lacking, SerialExecutor executor) {
+        SafetyLog log = new SafetyLog(store, lacking, executor);
         store.addListener(log);
-        executor.execute(() -> executor.schedule(log::remind, REMINDER_NANOS));
+        executor.execute(() -> log.remindIn(REMINDER_NANOS));
     }
 
     @Override
@@ -54,6 +71,7 @@ public final class SafetyLog implements MetadataListener {
                             each -> new Failover(each.kind(), each.from()),
                             Collectors.mapping(Promotion::queue, Collectors.toList())))
                     .forEach((failover, queues) -> log(failover, named(queues)));
+            executor.execute(() -> remindIn(OPENING_NANOS));
         }
     }
 
@@ -72,14 +90,47 @@ public final class SafetyLog implements MetadataListener {
         }
     }
 
+    private void remindIn(long nanos) {
+        if (reminder != null) {
+            reminder.cancel();
+        }
+        reminder = executor.schedule(this::remind, nanos);
+    }
+
     private void remind() {
-        executor.schedule(this::remind, REMINDER_NANOS);
-        new Safety(store.cluster())
-                .incomplete()
-                .forEach((node, queues) -> LOG.warn(
-                        "incomplete: {} may lack messages that only {} has. Start that node, and keep its disk",
-                        named(queues),
-                        node));
+        remindIn(REMINDER_NANOS);
+        ClusterImage image = store.cluster();
+        new Safety(image).incomplete().forEach((node, all) -> {
+            List<QueueName> queues =
+                    all.stream().filter(each -> isOwn(image.placement(each))).toList();
+            if (!queues.isEmpty()) {
+                amount(queues)
+                        .thenAccept(amount -> LOG.warn(
+                                "incomplete: {} older messages of {} may be only on {}. Start that node, and keep its disk",
+                                amount,
+                                named(queues),
+                                node));
+            }
+        });
+    }
+
+    /** Every node speaks for a queue without a leader. */
+    private boolean isOwn(@Nullable QueuePlacement queue) {
+        return queue != null && (queue.leader() == null || queue.isLedBy(store.localNode()));
+    }
+
+    private CompletionStage<String> amount(List<QueueName> queues) {
+        List<CompletableFuture<Long>> asked = queues.stream()
+                .map(each -> lacking.of(each).exceptionally(failure -> 0L).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(all -> {
+            LongSummaryStatistics counts =
+                    asked.stream().mapToLong(CompletableFuture::join).summaryStatistics();
+            if (counts.getSum() == 0) {
+                return "an unknown number of";
+            }
+            return (counts.getMin() == 0 ? "at least " : "about ") + counts.getSum();
+        });
     }
 
     private static String named(List<QueueName> queues) {

@@ -133,7 +133,13 @@ public final class ConnectionResource {
             return list;
         }
         Map<String, List<ConsumerView>> consumers =
-                Consumers.of(reports, new QueueViews(resources.scope().store().cluster(), List.of())).stream()
+                Consumers.of(
+                                reports,
+                                new QueueViews(
+                                        resources.scope(),
+                                        resources.scope().store().cluster(),
+                                        List.of()))
+                        .stream()
                         .collect(Collectors.groupingBy(
                                 consumer -> consumer.channel().name()));
         return list.stream()
@@ -192,7 +198,7 @@ public final class ConnectionResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<NodeReport> reports = cluster.reports(Set.of(Part.CHANNELS, Part.QUEUES), Selection.ALL);
-        return Consumers.of(reports, new QueueViews(image, reports));
+        return Consumers.of(reports, new QueueViews(cluster.scope(), image, reports));
     }
 
     private Answer consumersOfVhost(ControlRequest request) {

@@ -5,7 +5,7 @@ import io.leveret.model.NodeRole;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.OnlyCopy;
+import io.leveret.node.cluster.safety.OnlyCopy;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
@@ -63,7 +63,7 @@ public final class ForgetResource {
             throw ControlRefusal.badRequest("the node is running");
         }
         List<OnlyCopy> lost = OnlyCopy.of(image, node);
-        refuseIfAny(node, lost.stream().filter(accepted(request).negate()).toList());
+        refuseIfAny(node, lost.stream().filter(accepted(request).negate()).toList(), "--force");
         MetadataStore store = resources.writable().store();
         if (image.node(node) == null) {
             // It has never been up, and only a node with a record can be forgotten. A witness gets no queue meanwhile.
@@ -91,7 +91,7 @@ public final class ForgetResource {
     private Answer forgetOffline(ControlRequest request) {
         List<OnlyCopy> lost = storedOnlyCopies(request);
         refuseIfAny(
-                node(request), lost.stream().filter(accepted(request).negate()).toList());
+                node(request), lost.stream().filter(accepted(request).negate()).toList(), "--offline --force");
         resources.node().member().forgetOffline(node(request));
         return answer(lost);
     }
@@ -105,13 +105,14 @@ public final class ForgetResource {
         };
     }
 
-    private static void refuseIfAny(NodeName node, List<OnlyCopy> copies) {
+    private static void refuseIfAny(NodeName node, List<OnlyCopy> copies, String options) {
         if (!copies.isEmpty()) {
             throw ControlRefusal.badRequest(node
                     + " is not forgotten, because confirmed messages could go missing from "
                     + copies.stream().limit(NAMED_MAX).map(OnlyCopy::queue).toList()
                     + (copies.size() > NAMED_MAX ? " and " + (copies.size() - NAMED_MAX) + " more" : "")
-                    + ". Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node --force "
+                    + ". Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node "
+                    + options + " "
                     + node + "'");
         }
     }

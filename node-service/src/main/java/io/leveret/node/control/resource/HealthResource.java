@@ -6,15 +6,14 @@ import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.safety.Forecast;
+import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.cluster.safety.QuorumRisk;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.ListenerCertificates;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.metrics.NodeReport;
@@ -189,46 +188,48 @@ public final class HealthResource {
 
     /** Whether a mirrored queue would stop or lack messages if this node stopped. */
     private Answer mirrorSyncCritical() {
-        ClusterImage image = resources.cluster().image();
-        NodeName self = resources.scope().store().localNode();
-        List<Map<String, String>> critical = new Forecast(image, Forecast.Departure.STOP, List.of(self))
-                .mirrorCritical().stream().map(each -> named(image, each)).toList();
+        MetadataStore store = resources.scope().store();
+        Forecast stop = new Forecast(resources.cluster().image(), Forecast.Departure.STOP, List.of(store.localNode()));
+        boolean hasMajority = store.hasMajority();
+        List<QueueCondition> critical = hasMajority ? stop.mirrorCritical() : stop.mirrored();
+        String reason = hasMajority
+                ? "There are classic mirrored queues without online synchronised mirrors"
+                : "This node has no majority, so it cannot tell whether its queues have online synchronised mirrors";
         return critical.isEmpty()
                 ? ok()
-                : failed(Map.of(
-                        "status",
-                        "failed",
-                        "reason",
-                        "There are classic mirrored queues without online synchronised mirrors",
-                        "queues",
-                        critical));
+                : failed(Map.of("status", "failed", "reason", reason, "queues", named(critical)));
     }
 
     private Answer quorumCritical() {
         ClusterImage image = resources.cluster().image();
         MetadataStore store = resources.scope().store();
-        ControlScope.Planner planner = resources.scope().planner();
         QuorumRisk risk = store.hasMajority()
                 ? QuorumRisk.ofStop(
-                        store.localNode(),
-                        resources.scope().voters().get(),
-                        image,
-                        queue -> planner.target(image, queue))
+                        store.localNode(), resources.scope().voters().get(), image)
                 : QuorumRisk.PAUSED;
         if (risk == null) {
             return ok();
         }
-        List<Map<String, String>> queues =
-                risk.queues().stream().map(each -> named(image, each)).toList();
-        return failed(
-                Map.of("status", "failed", "reason", risk.reason(), "queues", queues, "lasting", risk.isLasting()));
+
+        return failed(Map.of(
+                "status",
+                "failed",
+                "reason",
+                risk.reason(),
+                "queues",
+                named(risk.queues()),
+                "lasting",
+                risk.isLasting()));
+    }
+
+    private static List<Map<String, String>> named(List<QueueCondition> queues) {
+        return queues.stream().map(each -> named(each.definition())).toList();
     }
 
     /** Release 0.3.0 called the virtual host {@code vhost}. */
-    private static Map<String, String> named(ClusterImage image, QueuePlacement placement) {
-        String name = placement.queue().value();
-        String vhost = placement.queue().vhost().value();
-        QueueDefinition queue = image.definitions().queue(placement.queue());
+    private static Map<String, String> named(QueueDefinition queue) {
+        String name = queue.name().value();
+        String vhost = queue.name().vhost().value();
         return Map.of(
                 "name",
                 name,
@@ -239,6 +240,6 @@ public final class HealthResource {
                 "vhost",
                 vhost,
                 "type",
-                queue != null && queue.isQuorum() ? "rabbit_quorum_queue" : "classic");
+                queue.isQuorum() ? "rabbit_quorum_queue" : "classic");
     }
 }

@@ -4,13 +4,14 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.Values;
 import io.leveret.model.control.RebalanceProgress;
+import io.leveret.model.control.SyncRequest;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.DrainForecast;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
@@ -24,7 +25,6 @@ import io.leveret.node.metrics.QueueReport;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.Pause;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -61,12 +61,8 @@ public final class MaintenanceResource {
     private Answer drain(ControlRequest request) {
         Answer answer = setDraining(true);
         if (request.flag(SYNC)) {
-            ControlScope scope = resources.scope();
-            for (QueuePlacement each : scope.store().cluster().placements().values()) {
-                if (each.isLedBy(scope.store().localNode()) && !each.inSync().containsAll(each.mirrors())) {
-                    scope.replicas().synchronise(each.queue());
-                }
-            }
+            Await.result(MirrorSyncResource.start(
+                    resources.scope(), resources.cluster().image(), SyncRequest.ALL));
         }
         return answer;
     }
@@ -99,23 +95,14 @@ public final class MaintenanceResource {
         ControlScope scope = resources.scope();
         ClusterImage image = resources.cluster().image();
         NodeName self = scope.store().localNode();
-        List<QueuePlacement> led = image.placements().values().stream()
-                .filter(each -> each.isLedBy(self))
-                .toList();
-        List<String> staying = led.stream()
-                .filter(each -> each.mirrors().stream()
-                        .noneMatch(node -> (isSynchronising || each.isInSync(node))
-                                && image.isLive(node)
-                                && !image.isDraining(node)))
-                .map(each -> each.queue().toString())
-                .toList();
+        DrainForecast drain = DrainForecast.of(image, self, isSynchronising);
         NodeReport own = Await.result(resources.cluster().local(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
         return Answer.of(new MaintenanceView(
                 image.isDraining(self),
                 Objects.requireNonNull(own.connections()).size(),
-                led.size() - staying.size(),
+                drain.moving(),
                 scope.bridges().leaving(),
-                staying));
+                drain.staying().stream().map(QueueName::toString).toList()));
     }
 
     private Answer rebalanceProgress() {

@@ -5,22 +5,20 @@ import io.leveret.model.VhostName;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.control.QueueNames;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKeys;
-import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.safety.PolicyForecast;
+import io.leveret.node.cluster.safety.QueueCondition;
 import io.leveret.node.cluster.safety.Safety;
-import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.view.ClusterView;
-import io.leveret.node.control.view.QueueGroups;
+import io.leveret.node.metrics.NodeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PolicyEffects {
     private static final int QUEUES_SHOWN_MAX = 100;
+
+    /** The form asks at each pause in typing. For more queues, figures that are some seconds old have to do. */
+    private static final int READ_AFRESH_MAX = 5_000;
 
     private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
     private int leadersMoved;
@@ -52,12 +53,21 @@ final class PolicyEffects {
     /** What a queue holds. */
     private record Contents(long messages, long bytes) {}
 
-    /** What all queues hold. */
+    /** What some queues hold. */
     private record Holdings(QueueValues messages, QueueValues bytes) {
-        static Holdings read(ClusterView cluster) {
+        static Holdings read(ClusterView cluster, VhostName vhost, List<String> names) {
+            if (names.size() > READ_AFRESH_MAX) {
+                return new Holdings(
+                        QueueListResource.values(cluster, QueueMeasure.MESSAGES),
+                        QueueListResource.values(cluster, QueueMeasure.BYTES));
+            }
+            // The form of an unchanged policy asks no queue.
+            List<NodeReport> reports = names.isEmpty()
+                    ? List.of()
+                    : QueueListResource.reports(cluster, new QueueNames(Map.of(vhost.value(), names)));
             return new Holdings(
-                    QueueListResource.values(cluster, QueueMeasure.MESSAGES),
-                    QueueListResource.values(cluster, QueueMeasure.BYTES));
+                    QueueListResource.values(reports, QueueMeasure.MESSAGES),
+                    QueueListResource.values(reports, QueueMeasure.BYTES));
         }
 
         /** Null if the queue has no leader that has answered. */
@@ -76,36 +86,27 @@ final class PolicyEffects {
         }
     }
 
-    /** All that the planner looks at in a queue. It is asked once for each case. */
-    private record Case(QueueGroups.Copies copies, @Nullable MirroringPolicy mirroring) {}
+    private record Change(QueueCondition now, QueueCondition next) {}
 
     /** @param usage of the policy that changes */
     static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
         VhostName vhost = new VhostName(usage.vhost());
+        Safety now = new Safety(before);
+        Safety next = new Safety(after);
+        List<Change> changed = after.placements(vhost).stream()
+                .map(queue -> new Change(now.of(queue), next.of(queue)))
+                .filter(each -> !each.now().policy().equals(each.next().policy()))
+                .toList();
+        Holdings holdings = Holdings.read(
+                cluster,
+                vhost,
+                changed.stream()
+                        .map(each -> each.now().placement().queue().value())
+                        .toList());
+        PolicyEffects effects = new PolicyEffects();
+        changed.forEach(each -> effects.add(each, holdings.of(each.now().placement())));
         PolicyMatcher oldPolicies = ClusterView.policies(before, vhost);
         PolicyMatcher newPolicies = ClusterView.policies(after, vhost);
-        Holdings holdings = null;
-        Map<Case, List<NodeName>> targets = new HashMap<>();
-        ControlScope.Planner planner = cluster.scope().planner();
-        Safety safety = new Safety(after);
-        PolicyEffects effects = new PolicyEffects();
-        for (QueueDefinition queue : after.definitions().allQueues(vhost).values()) {
-            EffectivePolicy old = oldPolicies.forQueue(queue);
-            EffectivePolicy next = newPolicies.forQueue(queue);
-            QueuePlacement placement = after.placement(queue.name());
-            if (placement != null && !old.equals(next)) {
-                // The form of an unchanged policy asks no queue.
-                holdings = holdings == null ? Holdings.read(cluster) : holdings;
-                Contents held = holdings.of(placement);
-                List<NodeName> target = targets.computeIfAbsent(
-                        new Case(QueueGroups.Copies.of(placement), next.mirroring()),
-                        first -> planner.target(after, placement));
-                effects.addHarm(SettingsChange.of(queue, old, next), placement, target, held);
-                effects.add(placement, target, next.policy());
-                effects.addBacklog(safety, placement, target, held);
-                effects.withoutMirror += target.size() < 2 && safety.asksForMirrors(placement) ? 1 : 0;
-            }
-        }
         for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
             effects.alternatesLost +=
                     hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
@@ -114,22 +115,24 @@ final class PolicyEffects {
     }
 
     /** @param known null if the leader does not answer: the queue may then hold anything */
-    private void addHarm(SettingsChange change, QueuePlacement queue, List<NodeName> target, @Nullable Contents known) {
+    private void add(Change queue, @Nullable Contents known) {
         Contents held = known == null ? new Contents(Long.MAX_VALUE, Long.MAX_VALUE) : known;
+        SettingsChange change = SettingsChange.of(
+                queue.now().definition(), queue.now().policy(), queue.next().policy());
         limited += change.cuts(held.messages(), held.bytes()) || change.beginsToDrop() ? 1 : 0;
         expiring += change.expiresSooner() ? 1 : 0;
-        blocked += change.blocks(queue, target, held.messages() == 0) ? 1 : 0;
         weakened += change.weakensMirroring() ? 1 : 0;
         deadLettersLost += change.losesDeadLetters() ? 1 : 0;
-    }
 
-    /** @param held null if the leader does not answer: the queue may then have a backlog */
-    private void addBacklog(Safety safety, QueuePlacement queue, List<NodeName> target, @Nullable Contents held) {
-        if (safety.needsManualSync(queue, target)) {
-            unsynchronised += held == null || held.messages() > 0 ? 1 : 0;
-        } else if (held != null) {
-            bytesToCopy += safety.unsynchronised(queue, target) * held.bytes();
-        }
+        PolicyForecast replicas = PolicyForecast.of(queue.now(), queue.next(), held.messages() == 0);
+        blocked += replicas.beginsToNack() ? 1 : 0;
+        unsynchronised += replicas.staysUnsynchronised() ? 1 : 0;
+        withoutMirror += replicas.lacksMirror() ? 1 : 0;
+        bytesToCopy += known == null ? 0 : replicas.copies() * known.bytes();
+        addMoves(
+                queue.now().placement(),
+                replicas.target(),
+                queue.next().policy().policy());
     }
 
     private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
@@ -137,9 +140,12 @@ final class PolicyEffects {
                 || policies.forExchange(exchange.name().value()).text(PolicyKeys.ALTERNATE_EXCHANGE) != null;
     }
 
-    private void add(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {
+    private void addMoves(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {
         List<NodeName> before = leaderFirst(placement);
-        if (before.equals(after) || after.isEmpty()) {
+        if (after.isEmpty()
+                || (before.size() == after.size()
+                        && before.containsAll(after)
+                        && before.get(0).equals(after.get(0)))) {
             return;
         }
         long added = after.stream().filter(node -> !before.contains(node)).count();

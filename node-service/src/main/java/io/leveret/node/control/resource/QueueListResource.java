@@ -62,15 +62,15 @@ public final class QueueListResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<NodeReport> faults = reports(cluster, new QueueNames(Map.of()));
-        return Answer.of(
-                QueueGroups.of(image, new QueueViews(image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
+        return Answer.of(QueueGroups.of(
+                image, new QueueViews(cluster.scope(), image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
     }
 
     private Answer rows(ControlRequest request) {
         QueueNames names = names(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        QueueViews views = new QueueViews(image, reports(cluster, names));
+        QueueViews views = new QueueViews(cluster.scope(), image, reports(cluster, names));
         List<QueuePlacement> placements = placements(image, names);
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
                 placements.stream().anyMatch(each -> SyncProgress.isBehind(image, each))
@@ -119,11 +119,20 @@ public final class QueueListResource {
 
     /** One figure of all queues, from recent readings. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
+        String path = "/node/queue-list/values/" + measure.word();
+        return merged(cluster.answers(
+                ownValues(cluster, measure), path, Map.of(), QueueValues.class, whole -> valuesIn(whole, measure)));
+    }
+
+    /** One figure of the queues in these reports. */
+    static QueueValues values(List<NodeReport> reports, QueueMeasure measure) {
+        return merged(reports.stream().map(report -> valuesIn(report, measure)).toList());
+    }
+
+    private static QueueValues merged(List<QueueValues> ofNodes) {
         Map<String, Map<String, Double>> all = new HashMap<>();
         Set<String> nodes = new HashSet<>();
-        String path = "/node/queue-list/values/" + measure.word();
-        for (QueueValues node : cluster.answers(
-                ownValues(cluster, measure), path, Map.of(), QueueValues.class, whole -> valuesIn(whole, measure))) {
+        for (QueueValues node : ofNodes) {
             nodes.addAll(node.nodes());
             node.values()
                     .forEach((vhost, values) ->

@@ -1,8 +1,10 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.control.WhatIf;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Safety;
 import io.leveret.node.control.http.Answer;
@@ -10,10 +12,15 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.scope.LedQueues.MirrorProgress;
+import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.control.view.SyncProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Says which queues are incomplete, and what the stop or loss of nodes would do. It changes nothing. */
 public final class SafetyResource {
@@ -57,18 +64,31 @@ public final class SafetyResource {
     }
 
     private Answer incomplete() {
+        ClusterImage image = resources.cluster().image();
+        Map<NodeName, List<QueueName>> incomplete = new Safety(image).incomplete();
+        Map<QueueName, Map<NodeName, MirrorProgress>> progress =
+                incomplete.isEmpty() ? Map.of() : SyncProgress.of(resources.cluster(), image, Selection.ALL);
         List<Map<String, Object>> nodes = new ArrayList<>();
-        new Safety(resources.cluster().image())
-                .incomplete()
-                .forEach((node, queues) -> nodes.add(Map.of(
-                        "node", node.value(),
-                        "count", queues.size(),
-                        "queues",
-                                queues.stream()
-                                        .limit(WhatIf.NAMED_MAX)
-                                        .map(each ->
-                                                Map.of("vhost", each.vhost().value(), "name", each.value()))
-                                        .toList())));
+        incomplete.forEach((node, queues) -> nodes.add(Map.of(
+                "node", node.value(),
+                "count", queues.size(),
+                "queues",
+                        queues.stream()
+                                .limit(WhatIf.NAMED_MAX)
+                                .map(each -> named(
+                                        Objects.requireNonNull(image.placement(each)),
+                                        progress.getOrDefault(each, Map.of())))
+                                .toList())));
         return Answer.of(nodes);
+    }
+
+    /** @param messages about how many the leader lacks; null if unknown */
+    private record IncompleteQueue(
+            String vhost, String name, @Nullable Long messages) {}
+
+    private static IncompleteQueue named(QueuePlacement queue, Map<NodeName, MirrorProgress> progress) {
+        MirrorProgress leader = queue.leader() == null ? null : progress.get(queue.leader());
+        return new IncompleteQueue(
+                queue.queue().vhost().value(), queue.queue().value(), leader == null ? null : leader.behind());
     }
 }

@@ -1,12 +1,9 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.NodeName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.queue.QueueSettings;
-import io.leveret.node.cluster.metadata.QueuePlacement;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,21 +56,5 @@ record SettingsChange(
                 && (nextMirroring.minInSync() < oldMirroring.minInSync()
                         || (nextMirroring.isPromotedOnFailure() && !oldMirroring.isPromotedOnFailure())
                         || (nextMirroring.isPromotedOnShutdown() && !oldMirroring.isPromotedOnShutdown()));
-    }
-
-    /**
-     * Whether a queue that confirms publishes now would nack them, for good or until its mirrors are synchronised.
-     *
-     * @param target the nodes that would hold it
-     * @param isEmpty whether new mirrors are in sync at once
-     */
-    boolean blocks(QueuePlacement queue, List<NodeName> target, boolean isEmpty) {
-        long inSync =
-                target.stream().filter(node -> isEmpty || queue.isInSync(node)).count();
-        return queue.inSync().size() >= inSyncMin(oldMirroring) && Math.max(1, inSync) < inSyncMin(nextMirroring);
-    }
-
-    private static int inSyncMin(@Nullable MirroringPolicy mirroring) {
-        return mirroring == null ? 1 : mirroring.minInSync();
     }
 }

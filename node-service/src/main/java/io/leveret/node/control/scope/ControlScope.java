@@ -15,7 +15,6 @@ import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.runtime.Randomness;
@@ -128,8 +127,5 @@ public record ControlScope(
 
         /** Why the mirrors of some queues cannot be planned, as far as this node plans. */
         Map<QueueName, String> failures();
-
-        /** The nodes that should hold a queue in this image, the leader first. */
-        List<NodeName> target(ClusterImage image, QueuePlacement queue);
     }
 }

@@ -32,7 +32,7 @@ public interface LedQueues {
     /** Follows the next message to its confirm, for some seconds at most. Fails when this node does not lead the queue. */
     CompletionStage<MessageTrace> traceNext(QueueName queue);
 
-    /** The state of a queue's mirrors, from its leader; empty when this node does not lead the queue. */
+    /** The state of a queue's mirrors, and of a leader that lacks messages; empty when this node does not lead the queue. */
     CompletionStage<Map<NodeName, MirrorProgress>> mirrors(QueueName queue);
 
     /** Reads messages without taking them. Fails when this node does not have the leadership of the cursor. */

@@ -55,8 +55,8 @@ public final class QueueGroups {
     }
 
     /** A placement without the numbers that identify it and its replicas. */
-    public record Copies(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
-        public static Copies of(QueuePlacement placement) {
+    private record Copies(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
+        static Copies of(QueuePlacement placement) {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());
             for (Replica each : placement.replicas()) {
                 replicas.add(new Replica(each.node(), 0, 0, each.isInSync(), each.isHolder(), each.isAbandoned()));

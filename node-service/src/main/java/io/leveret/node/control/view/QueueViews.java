@@ -16,7 +16,11 @@ import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.safety.QueueCondition;
+import io.leveret.node.cluster.safety.QueueVerdicts;
+import io.leveret.node.cluster.safety.QueueVerdicts.LeaderState;
 import io.leveret.node.cluster.safety.Safety;
+import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.LedQueues.MirrorProgress;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueFault;
@@ -27,22 +31,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Queues in the form of the API. */
 public final class QueueViews {
     private final ClusterImage image;
     private final Safety safety;
-    private final ClusterView.Matchers matchers;
+    private final QueueVerdicts verdicts;
+    private final boolean hasMajority;
     private final Map<QueueName, QueueReport> reports = new HashMap<>();
     private final Map<String, ConnectionReference> owners = new HashMap<>();
     /** What is wrong with the copies of each queue, by node. */
     private final Map<QueueName, Map<String, QueueFault>> faults = new HashMap<>();
 
-    public QueueViews(ClusterImage image, List<NodeReport> nodes) {
+    public QueueViews(ControlScope scope, ClusterImage image, List<NodeReport> nodes) {
         this.image = image;
         this.safety = new Safety(image);
-        this.matchers = new ClusterView.Matchers(image);
+        this.hasMajority = scope.store().hasMajority();
+        this.verdicts = new QueueVerdicts(image, scope.voters().get(), hasMajority);
         for (NodeReport node : nodes) {
             if (node.owners() != null) {
                 owners.putAll(node.owners());
@@ -88,12 +95,12 @@ public final class QueueViews {
             QueueDefinition queue, Map<NodeName, MirrorProgress> progress, @Nullable List<ConsumerView> consumers) {
         QueuePlacement placement = image.placement(queue.name());
         QueueReport report = reports.get(queue.name());
-        EffectivePolicy policy = matchers.of(queue.name().vhost()).forQueue(queue);
+        EffectivePolicy policy = safety.policy(queue);
         QueuePlacement mirrored = placement != null
                         && (policy.mirroring() != null || placement.replicas().size() > 1)
                 ? placement
                 : null;
-        NodeName leader = placement == null ? null : placement.leader();
+        String state = state(placement, progress);
         return new QueueView(
                 queue.name().value(),
                 queue.name().vhost().value(),
@@ -103,7 +110,7 @@ public final class QueueViews {
                 queue.isAutoDelete(),
                 queue.arguments(),
                 leaderOrLast(placement),
-                state(placement, progress),
+                state,
                 mirrored == null ? null : names(mirrored.mirrors(), true),
                 mirrored == null ? null : names(mirrorsInSync(mirrored), true),
                 mirrored == null ? null : names(mirrored.mirrors(), false),
@@ -120,7 +127,9 @@ public final class QueueViews {
                 report == null ? null : report.figures(),
                 report == null || report.stats().counts().isEmpty() ? null : report.stats(),
                 consumers,
-                placement == null ? null : replication(placement, leader, progress));
+                placement == null
+                        ? null
+                        : replication(new QueueCondition(safety.loads(), queue, policy, placement), state, progress));
     }
 
     private static List<NodeName> mirrorsInSync(QueuePlacement placement) {
@@ -141,12 +150,15 @@ public final class QueueViews {
         if (placement == null) {
             return null;
         }
-        NodeName leader = placement.leader();
-        if (leader != null) {
-            return leader.value();
-        }
-        List<NodeName> candidates = placement.holders().isEmpty() ? placement.nodes() : placement.holders();
-        return candidates.isEmpty() ? null : candidates.get(0).value();
+        return Optional.ofNullable(placement.leader())
+                .or(() -> lastLeader(placement))
+                .map(NodeName::value)
+                .orElse(null);
+    }
+
+    private static Optional<NodeName> lastLeader(QueuePlacement placement) {
+        return (placement.holders().isEmpty() ? placement.nodes() : placement.holders())
+                .stream().findFirst();
     }
 
     private String state(@Nullable QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
@@ -154,6 +166,8 @@ public final class QueueViews {
             return placement != null && placement.isStopped() ? "stopped" : "down";
         } else if (faults(placement.queue()).values().stream().anyMatch(QueueFault::isDown)) {
             return "down";
+        } else if (!hasMajority) {
+            return "minority"; // as RabbitMQ says of a quorum queue; the leader may have died since
         }
         return progress.values().stream().anyMatch(mirror -> mirror.sync() != null && !mirror.isPaused())
                 ? "syncing"
@@ -204,8 +218,12 @@ public final class QueueViews {
         return status;
     }
 
-    private ReplicationView replication(
-            QueuePlacement placement, @Nullable NodeName leader, Map<NodeName, MirrorProgress> progress) {
+    private ReplicationView replication(QueueCondition queue, String state, Map<NodeName, MirrorProgress> progress) {
+        QueuePlacement placement = queue.placement();
+        // The absent node that a queue waits for is no mirror of it.
+        NodeName leader = placement.leader() != null
+                ? placement.leader()
+                : lastLeader(placement).filter(node -> !image.isLive(node)).orElse(null);
         List<ReplicaView> replicas = new ArrayList<>();
         placement.replicas().stream()
                 .sorted((a, b) ->
@@ -219,7 +237,14 @@ public final class QueueViews {
                 placement.epoch(),
                 placement.isOpened(),
                 placement.abandoned().size(),
-                names(safety.messagesOn(placement), false),
+                names(queue.messagesOn(), false),
+                verdicts.of(
+                        queue,
+                        switch (state) {
+                            case "down" -> LeaderState.BROKEN;
+                            case "syncing" -> LeaderState.SYNCHRONISING;
+                            default -> LeaderState.SERVING;
+                        }),
                 replicas);
     }
 

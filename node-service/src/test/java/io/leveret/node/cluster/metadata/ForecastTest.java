@@ -6,8 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.WhatIf;
 import io.leveret.model.control.WhatIf.Effect;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.SafetyReason;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.cluster.safety.DrainForecast;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Forecast.Departure;
+import io.leveret.node.cluster.safety.PolicyForecast;
+import io.leveret.node.cluster.safety.QueueCondition;
+import io.leveret.node.cluster.safety.QueueVerdicts;
+import io.leveret.node.cluster.safety.QueueVerdicts.LeaderState;
+import io.leveret.node.cluster.safety.Safety;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -32,6 +41,97 @@ class ForecastTest {
                 s.image, departure, Stream.of(nodes).map(Scenario::n).toList());
     }
 
+    private QueueCondition condition() {
+        return new Safety(s.image).of(s.queue("q"));
+    }
+
+    private SafetyReason reason() {
+        return new QueueVerdicts(s.image, VOTERS, true)
+                .of(condition(), LeaderState.SERVING)
+                .knownReason();
+    }
+
+    @Test
+    void aQueueIsSafeOnlyWhileNoLossHarmsIt() {
+        s.declare("q", true, "a");
+        assertThat(reason()).isEqualTo(SafetyReason.NO_POLICY);
+        s.policy(Map.of("ha-mode", "all"));
+        assertThat(reason()).isEqualTo(SafetyReason.NO_MIRROR);
+        s.add("q", "b");
+        assertThat(reason()).isEqualTo(SafetyReason.NOT_SYNCHRONISED);
+        s.policy(Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
+        assertThat(reason()).isEqualTo(SafetyReason.SYNCING);
+        s.join("q", "b");
+        assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
+        assertThat(new QueueVerdicts(s.image, VOTERS, false)
+                        .of(condition(), LeaderState.SERVING)
+                        .knownReason())
+                .isEqualTo(SafetyReason.NO_MAJORITY);
+        s.policy(Map.of("ha-mode", "all", "ha-min-in-sync", 2L));
+        assertThat(reason()).isEqualTo(SafetyReason.NO_SPARE_COPY);
+        s.down("c", 1);
+        assertThat(reason()).isEqualTo(SafetyReason.NO_SPARE_NODE);
+        s.up("c", 2);
+        s.down("b", 1);
+        assertThat(reason()).isEqualTo(SafetyReason.TOO_FEW_IN_SYNC);
+        s.policy(Map.of("ha-mode", "all"));
+        assertThat(reason()).isEqualTo(SafetyReason.MIRRORS_AWAY);
+        s.down("a", 1);
+        assertThat(reason()).isEqualTo(SafetyReason.NO_LEADER);
+    }
+
+    @Test
+    void aMirrorInSyncDoesNotMakeUpForMessagesThatAreNotMergedYet() {
+        s.policy(Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
+        s.declare("q", true, "a");
+        s.add("q", "b");
+        s.down("a", 1);
+        s.open("q");
+        s.add("q", "c");
+        s.join("q", "c");
+        assertThat(reason()).isEqualTo(SafetyReason.MESSAGES_AWAY);
+        s.up("a", 2);
+        assertThat(reason()).isEqualTo(SafetyReason.SYNCING);
+        s.merged("q", "a");
+        assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
+    }
+
+    @Test
+    void aQuorumQueueNeedsAMajorityOfItsReplicas() {
+        s.apply(new ClusterCommand.Declare(
+                new DefinitionChange.DeclareQueue(
+                        new QueueDefinition(Scenario.q("q"), true, false, false, Map.of("x-queue-type", "quorum")),
+                        null),
+                VOTERS));
+        assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
+        s.shrink("q", "c");
+        assertThat(reason()).isEqualTo(SafetyReason.NO_SPARE_COPY);
+        assertThat(without(Departure.LOSS, "a").effectOn(condition())).isEqualTo(Effect.NACKS);
+        assertThat(without(Departure.LOSS, "a", "b").effectOn(condition())).isEqualTo(Effect.STOPS);
+    }
+
+    @Test
+    void aDrainMovesNoLeaderToAMirrorThatThePolicyDoesNotWant() {
+        s.policy(Map.of("ha-mode", "nodes", "ha-params", List.of("a", "c")));
+        s.declare("q", true, "a", "b");
+        s.add("q", "c");
+        assertThat(DrainForecast.of(s.image, n("a"), false).staying()).containsExactly(Scenario.q("q"));
+        assertThat(DrainForecast.of(s.image, n("a"), true).moving()).isOne();
+    }
+
+    @Test
+    void thePreviewSpreadsNewMirrorsAsTheControllerDoes() {
+        List.of("q", "r").forEach(each -> s.declare(each, true, "a"));
+        Safety now = new Safety(s.image);
+        s.policy(Map.of("ha-mode", "exactly", "ha-params", 2L));
+        Safety next = new Safety(s.image);
+        assertThat(Stream.of("q", "r")
+                        .map(s::queue)
+                        .map(each -> PolicyForecast.of(now.of(each), next.of(each), true)
+                                .target()))
+                .containsExactly(List.of(n("a"), n("b")), List.of(n("a"), n("c")));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ha-promote-on-failure, always, LOSS, true, INCOMPLETE",
@@ -46,10 +146,10 @@ class ForecastTest {
         s.declare("q", isDurable, "a");
         s.open("q");
         s.add("q", "b");
-        assertThat(without(departure, "a").effectOn(s.queue("q"))).isEqualTo(expected);
-        assertThat(without(departure, "b").effectOn(s.queue("q"))).isEqualTo(Effect.NONE);
+        assertThat(without(departure, "a").effectOn(condition())).isEqualTo(expected);
+        assertThat(without(departure, "b").effectOn(condition())).isEqualTo(Effect.NONE);
         s.join("q", "b");
-        assertThat(without(departure, "a").effectOn(s.queue("q"))).isEqualTo(Effect.FAILS_OVER);
+        assertThat(without(departure, "a").effectOn(condition())).isEqualTo(Effect.FAILS_OVER);
     }
 
     @Test
@@ -70,7 +170,7 @@ class ForecastTest {
     void theLossOfAMirrorCanBlockPublishers() {
         s.policy(Map.of("ha-mode", "exactly", "ha-params", 2L, "ha-min-in-sync", 2L));
         s.declare("q", true, "a", "b");
-        assertThat(without(Departure.LOSS, "b").effectOn(s.queue("q"))).isEqualTo(Effect.NACKS);
+        assertThat(without(Departure.LOSS, "b").effectOn(condition())).isEqualTo(Effect.NACKS);
     }
 
     @Test

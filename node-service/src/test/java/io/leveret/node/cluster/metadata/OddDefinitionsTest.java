@@ -36,6 +36,9 @@ import io.leveret.node.cluster.placement.DeclarationPlacement;
 import io.leveret.node.cluster.placement.MirrorPlacement;
 import io.leveret.node.cluster.placement.PlacementForecast;
 import io.leveret.node.cluster.placement.PlannedLoads;
+import io.leveret.node.cluster.safety.PolicyForecast;
+import io.leveret.node.cluster.safety.QueueVerdicts;
+import io.leveret.node.cluster.safety.Safety;
 import io.leveret.node.runtime.Randomness;
 import java.util.List;
 import java.util.Objects;
@@ -129,13 +132,16 @@ class OddDefinitionsTest {
         Plans plans = Plans.of(image, List.of(new Shovels(null, null), new Federation(), new Migrations()));
         assertThat(plans.failures()).map(Plans.Failure::cause).allMatch(Objects::isNull);
         DefinitionsImage definitions = image.definitions();
+        Safety safety = new Safety(image);
+        QueueVerdicts verdicts = new QueueVerdicts(image, image.nodes().keySet(), true);
         for (QueuePlacement each : image.placements().values()) {
             QueueDefinition queue = definitions.queue(each.queue());
             EffectivePolicy policy = policies.forQueue(definitions, queue);
             QueueSettings.of(queue.arguments(), policy.definition());
             DeadLetterTarget.of(queue, policy);
             MirrorPlacement.next(new PlannedLoads(image), each, policy.mirroring());
-            forecast.target(image, each);
+            verdicts.of(safety.of(each), QueueVerdicts.LeaderState.SERVING);
+            PolicyForecast.of(safety.of(each), safety.of(each), false);
         }
         forecast.rebalance(image);
         VHOSTS.forEach(

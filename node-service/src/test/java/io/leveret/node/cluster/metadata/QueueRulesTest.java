@@ -12,6 +12,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.cluster.metadata.ClusterCommand.Join;
+import io.leveret.node.cluster.safety.OnlyCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -6,7 +6,6 @@ import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -38,7 +37,7 @@ class QuorumRiskTest {
                     voters.get(i), 1, new UUID(1, i), isWitness ? NodeRole.WITNESS : NodeRole.BROKER, Set.of());
             image = image.apply(i + 1, up).image();
         }
-        QuorumRisk risk = QuorumRisk.ofStop(voters.get(0), voters, image, QueuePlacement::nodes);
+        QuorumRisk risk = QuorumRisk.ofStop(voters.get(0), voters, image);
         assertThat(risk == null ? "none" : risk.isLasting() ? "lasting" : "passing")
                 .isEqualTo(expected);
     }

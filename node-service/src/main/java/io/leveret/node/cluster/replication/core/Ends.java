@@ -4,6 +4,7 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.message.RunSet;
 import java.util.Arrays;
 
 /**
@@ -51,6 +52,15 @@ public final class Ends {
             }
         }
         return 0;
+    }
+
+    /** The ids of all events up to these ends. */
+    RunSet ids() {
+        RunSet ids = new RunSet();
+        for (int at = 0; at < count; at++) {
+            ids.addAll(RunSet.range(pairs[2 * at], 1, pairs[2 * at + 1]));
+        }
+        return ids;
     }
 
     /** Whether the event was applied here. */

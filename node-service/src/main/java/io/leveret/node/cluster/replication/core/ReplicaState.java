@@ -132,6 +132,14 @@ public final class ReplicaState {
         return dedupe;
     }
 
+    /**
+     * How many messages this replica knows that it lacks: the gaps that its last comparison left. Those that were published
+     * after it lost its leader are not among them.
+     */
+    public long gaps() {
+        return ends.ids().minus(known).size();
+    }
+
     /** The last event on this disk. */
     public MessageId durableEnd() {
         return disk.end(end);

@@ -1,13 +1,18 @@
-package io.leveret.node.cluster.metadata;
+package io.leveret.node.cluster.safety;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.Promotion;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A queue of which one node has messages that no other node has. They are lost when that node is forgotten. */
+/** A queue of which one node has messages that no other node has. They are lost when that node is forgotten. Pure. */
 public record OnlyCopy(QueueName queue, Kind kind) {
     /** What the other nodes have of the queue. */
     public enum Kind {
@@ -23,7 +28,7 @@ public record OnlyCopy(QueueName queue, Kind kind) {
 
     /** Those of a node that is down, by name. */
     public static List<OnlyCopy> of(ClusterImage image, NodeName node) {
-        ClusterEdit view = new ClusterEdit(image, image.index());
+        Safety safety = new Safety(image);
         Set<QueueName> forced =
                 image.apply(image.index() + 1, new ClusterCommand.ForgetNode(node)).delta().promotions().stream()
                         .filter(each -> each.kind() == Promotion.Kind.FORCED)
@@ -37,7 +42,7 @@ public record OnlyCopy(QueueName queue, Kind kind) {
             }
             if (each.replicas().size() == 1) {
                 found.add(new OnlyCopy(
-                        each.queue(), view.mirroring(each.queue()) == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
+                        each.queue(), safety.of(each).mirroring() == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
             } else if (own.isAbandoned()
                     || each.replicas().stream().noneMatch(other -> !other.equals(own) && other.isHolder())) {
                 found.add(new OnlyCopy(each.queue(), Kind.NOT_IN_SYNC));

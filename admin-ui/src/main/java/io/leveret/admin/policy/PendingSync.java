@@ -1,0 +1,42 @@
+package io.leveret.admin.policy;
+
+import io.leveret.admin.safety.QueueSafety;
+import io.leveret.admin.web.text.Formats;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * The queues of one policy whose mirrors wait for a manual synchronisation.
+ *
+ * @param policy empty if only an operator policy applies
+ */
+public record PendingSync(String vhost, String policy, long queues) {
+    private static final int SHOWN_MAX = 10;
+
+    /** Those with the most queues. */
+    static List<PendingSync> of(List<QueueSafety> groups) {
+        return groups.stream()
+                .filter(QueueSafety::needsSync)
+                .collect(Collectors.groupingBy(
+                        group -> List.of(
+                                group.queue().vhost(),
+                                Objects.requireNonNullElse(group.queue().policy(), "")),
+                        Collectors.summingLong(QueueSafety::count)))
+                .entrySet()
+                .stream()
+                .map(each -> new PendingSync(each.getKey().get(0), each.getKey().get(1), each.getValue()))
+                .sorted(Comparator.comparingLong(PendingSync::queues)
+                        .reversed()
+                        .thenComparing(PendingSync::vhost)
+                        .thenComparing(PendingSync::policy))
+                .limit(SHOWN_MAX)
+                .toList();
+    }
+
+    public String title() {
+        return (policy.isEmpty() ? "An operator policy" : "Policy " + policy) + " in " + vhost + " leaves mirrors of "
+                + Formats.count(queues, "queue") + " unsynchronised";
+    }
+}

@@ -1,0 +1,61 @@
+package io.leveret.admin.queue;
+
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.cluster.Mutation;
+import io.leveret.admin.security.RequiresTag;
+import io.leveret.admin.security.Tag;
+import io.leveret.admin.web.page.Page;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.Json;
+import io.leveret.model.control.SyncRequest;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
+
+/** The button "Synchronise now" of the overview and of the list of policies. */
+@Page
+class MirrorSyncPage {
+    private final BrokerCommands commands;
+
+    MirrorSyncPage(BrokerCommands commands) {
+        this.commands = commands;
+    }
+
+    /** An empty vhost or policy selects all. */
+    @PostMapping("/synchronise")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    String synchronise(
+            @RequestParam(name = "in", defaultValue = "") String vhost,
+            @RequestParam(defaultValue = "") String policy,
+            @RequestParam(defaultValue = "") String from,
+            RedirectAttributes flash) {
+        Mutation mutation = Mutation.act(
+                "synchronise",
+                new Mutation.Subject("queues", "", "all waiting", null),
+                "POST",
+                ControlPath.of("mirror-sync"),
+                new SyncRequest(vhost.isEmpty() ? null : vhost, policy.isEmpty() ? null : policy));
+        try {
+            tell(Json.view(Json.parse(commands.apply(mutation).body()), SyncRequest.Result.class), flash);
+        } catch (BrokerRefusedException refused) {
+            flash.addFlashAttribute("refused", refused.error().reason());
+        }
+        return from.equals("policies") ? "redirect:/policies" : "redirect:/";
+    }
+
+    private static void tell(SyncRequest.Result result, RedirectAttributes flash) {
+        String started = "Synchronisation has started for " + Formats.count(result.started(), "queue");
+        if (result.notStarted() > 0) {
+            flash.addFlashAttribute(
+                    "unfinished",
+                    started + ", but not for " + Formats.number(result.notStarted())
+                            + " whose leader did not respond or runs an earlier release. Try again, or synchronise"
+                            + " each on its own page.");
+        } else {
+            flash.addFlashAttribute(
+                    "done", result.started() == 0 ? "No mirror is waiting for synchronisation." : started + ".");
+        }
+    }
+}

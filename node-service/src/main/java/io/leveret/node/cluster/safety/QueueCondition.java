@@ -1,0 +1,109 @@
+package io.leveret.node.cluster.safety;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.definition.MirroringPolicy;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.TemporaryQueues;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.placement.MirrorPlacement;
+import io.leveret.node.cluster.placement.PlannedLoads;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What holds for one queue with this placement and policy, among the nodes of one image. Pure. One thread. */
+public record QueueCondition(
+        PlannedLoads loads, QueueDefinition definition, EffectivePolicy policy, QueuePlacement placement) {
+
+    /** The absent nodes that may have messages which the leader lacks. With any, the queue is <em>incomplete</em>. */
+    public List<NodeName> messagesOn() {
+        return messagesOn(image(), placement);
+    }
+
+    static List<NodeName> messagesOn(ClusterImage image, QueuePlacement queue) {
+        return queue.abandoned().stream().filter(node -> !image.isLive(node)).toList();
+    }
+
+    ClusterImage image() {
+        return loads.image();
+    }
+
+    /** Whether it is mirrored, and yet only its leader has all messages. */
+    public boolean isUnprotected() {
+        return liveInSync() < 2 && isMirrored();
+    }
+
+    /** Whether a running mirror stays without the backlog until an operator synchronises it. */
+    public boolean needsManualSync() {
+        return placement.leader() != null && !isSyncAutomatic() && unsynchronised(placement.nodes()) > 0;
+    }
+
+    /** Without a mirroring policy it is, so that the last mirrors can be dropped. */
+    public boolean isSyncAutomatic() {
+        MirroringPolicy mirroring = mirroring();
+        return mirroring == null || mirroring.isSyncAutomatic();
+    }
+
+    public boolean hasLiveMirror() {
+        return placement.mirrors().stream().anyMatch(image()::isLive);
+    }
+
+    /** How many of these nodes run, and lack the queue's backlog. */
+    long unsynchronised(List<NodeName> nodes) {
+        return nodes.stream()
+                .filter(node -> image().isLive(node) && !placement.isInSync(node))
+                .count();
+    }
+
+    /** The nodes that the policy asks for, the leader first. */
+    List<NodeName> target() {
+        return MirrorPlacement.target(loads, placement, mirroring());
+    }
+
+    /** Whether the queue has a mirror, or should have one. */
+    boolean isMirrored() {
+        return placement.replicas().size() > 1 || asksForMirrors();
+    }
+
+    /** In a cluster of one data node, no policy does. */
+    boolean asksForMirrors() {
+        MirroringPolicy mirroring = mirroring();
+        return mirroring != null && mirroring.asksForMirrors() && image().dataNodeCount() > 1;
+    }
+
+    /** Whether a quorum queue, or one with {@code ha-min-in-sync}, has too few replicas in sync to accept a publish. */
+    boolean lacksQuorum() {
+        return isTooFew(liveInSync());
+    }
+
+    boolean isTooFew(long inSync) {
+        MirroringPolicy mirroring = mirroring();
+        return mirroring != null
+                && (definition.isQuorum() || mirroring.minInSync() > 1)
+                && inSync < mirroring.neededInSync(definition.isQuorum(), image().dataNodeCount());
+    }
+
+    boolean isTemporary() {
+        return !isMirrored()
+                && TemporaryQueues.includes(
+                        definition.isExclusive(),
+                        definition.isDurable(),
+                        definition.isAutoDelete(),
+                        definition.arguments());
+    }
+
+    int liveInSync() {
+        int count = 0;
+        for (Replica each : placement.replicas()) {
+            count += each.isInSync() && image().isLive(each.node()) ? 1 : 0;
+        }
+        return count;
+    }
+
+    @Nullable
+    MirroringPolicy mirroring() {
+        return policy.mirroring();
+    }
+}

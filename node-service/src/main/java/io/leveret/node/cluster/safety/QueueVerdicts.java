@@ -1,0 +1,90 @@
+package io.leveret.node.cluster.safety;
+
+import io.leveret.model.NodeName;
+import io.leveret.model.control.WhatIf.Effect;
+import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.view.SafetyReason;
+import io.leveret.model.view.SafetyView;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Gives each queue of an image its verdict. A queue is safe only if the {@link Forecast} for the loss of each node says so.
+ * Pure. One thread.
+ */
+public final class QueueVerdicts {
+    /** What the leader reports, which the metadata does not record. */
+    public enum LeaderState {
+        SERVING,
+        SYNCHRONISING,
+        BROKEN
+    }
+
+    private final Map<NodeName, Forecast> losses = new HashMap<>();
+    private final boolean hasMajority;
+    private final boolean hasSpareNode;
+
+    /** @param hasMajority whether this node is with a majority; if not, the image may be out of date */
+    public QueueVerdicts(ClusterImage image, Collection<NodeName> voters, boolean hasMajority) {
+        image.nodes().keySet().stream()
+                .filter(image::isLive)
+                .forEach(node -> losses.put(node, new Forecast(image, Forecast.Departure.LOSS, List.of(node))));
+        this.hasMajority = hasMajority;
+        this.hasSpareNode = losses.values().stream().allMatch(loss -> loss.keepsMajority(voters));
+    }
+
+    public SafetyView of(QueueCondition queue, LeaderState leader) {
+        if (!hasMajority) {
+            return SafetyView.of(SafetyReason.NO_MAJORITY, Map.of(), false);
+        }
+        Map<String, Effect> ifLost = new HashMap<>();
+        losses.forEach((node, loss) -> ifLost.put(node.value(), loss.effectOn(queue)));
+        ifLost.values().removeIf(Effect.NONE::equals);
+        Effect worst = ifLost.values().stream().min(Effect::compareTo).orElse(Effect.NONE);
+        return SafetyView.of(
+                reason(queue, leader, worst), ifLost, queue.needsManualSync() && leader == LeaderState.SERVING);
+    }
+
+    private SafetyReason reason(QueueCondition queue, LeaderState leader, Effect worst) {
+        if (queue.placement().leader() == null) {
+            return SafetyReason.NO_LEADER;
+        } else if (leader == LeaderState.BROKEN) {
+            return SafetyReason.LEADER_BROKEN;
+        } else if (queue.lacksQuorum()) {
+            return SafetyReason.TOO_FEW_IN_SYNC;
+        } else if (!queue.messagesOn().isEmpty()) {
+            return SafetyReason.MESSAGES_AWAY;
+        } else if (queue.placement().replicas().size() < 2) {
+            return ofOneCopy(queue);
+        } else if (worst.isHarmful() && worst != Effect.NACKS) {
+            return ofUnprotected(queue, leader);
+        } else if (!hasSpareNode) {
+            return SafetyReason.NO_SPARE_NODE;
+        }
+        return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : SafetyReason.MIRRORED;
+    }
+
+    private static SafetyReason ofOneCopy(QueueCondition queue) {
+        if (queue.isTemporary()) {
+            return SafetyReason.TEMPORARY;
+        } else if (queue.image().dataNodeCount() < 2) {
+            return SafetyReason.ONE_NODE;
+        }
+        // A merge with an operator policy can leave ha-mode without fitting parameters.
+        return queue.mirroring() != null || queue.policy().definition().containsKey(PolicyKeys.HA_MODE)
+                ? SafetyReason.NO_MIRROR
+                : SafetyReason.NO_POLICY;
+    }
+
+    private static SafetyReason ofUnprotected(QueueCondition queue, LeaderState leader) {
+        if (!queue.hasLiveMirror()) {
+            return SafetyReason.MIRRORS_AWAY;
+        }
+        return queue.isSyncAutomatic() || leader == LeaderState.SYNCHRONISING
+                ? SafetyReason.SYNCING
+                : SafetyReason.NOT_SYNCHRONISED;
+    }
+}

@@ -1,0 +1,45 @@
+package io.leveret.model.view;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.leveret.model.control.WhatIf.Effect;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A node's verdict on a queue. The values are words, so that a later release can add one.
+ *
+ * @param verdict a {@link Verdict}
+ * @param reason a {@link SafetyReason}
+ * @param ifLost the {@link Effect} of the loss of each running node, provided that a majority is left; a node without one is
+ *     left out
+ * @param needsSync whether a mirror stays without the backlog until an operator synchronises it
+ */
+public record SafetyView(
+        String verdict,
+        String reason,
+        @JsonProperty("if_lost") Map<String, String> ifLost,
+        @JsonProperty("needs_sync") boolean needsSync) {
+
+    public static SafetyView of(SafetyReason reason, Map<String, Effect> ifLost, boolean needsSync) {
+        Map<String, String> words = new TreeMap<>();
+        ifLost.forEach((node, effect) -> words.put(node, effect.word()));
+        return new SafetyView(reason.verdict().word(), reason.word(), words, needsSync);
+    }
+
+    public SafetyReason knownReason() {
+        return Arrays.stream(SafetyReason.values())
+                .filter(each -> each.name().equalsIgnoreCase(reason))
+                .findFirst()
+                .orElse(SafetyReason.NOT_REPORTED);
+    }
+
+    /** An effect of a later release must not read as harmless. */
+    public Effect effectOfLosing(String node) {
+        String word = ifLost.getOrDefault(node, Effect.NONE.word());
+        return Arrays.stream(Effect.values())
+                .filter(each -> each.name().equalsIgnoreCase(word))
+                .findFirst()
+                .orElse(Effect.STOPS);
+    }
+}
