@@ -348,6 +348,23 @@ public final class Cluster extends BrokerCluster {
         }
     }
 
+    /** Starts an admin with the settings of each node, as on a host of its own. Returns their URLs when they are ready. */
+    public List<String> startAnAdminForEachNode() throws IOException {
+        List<Integer> ports = FreePorts.choose(nodes.size());
+        for (int node = 1; node <= nodes.size(); node++) {
+            Map<String, String> environment = new HashMap<>();
+            environment.put(FIRST_NAME, nodeName(node));
+            environment.put("LEVERET_INITIAL_MEMBERS", members(node));
+            environment.put("LEVERET_ADMIN_PORT", String.valueOf(ports.get(node - 1)));
+            environment.put("LEVERET_DATA", folder().resolve("admin" + node).toString());
+            environment.put("LEVERET_JAR", Programs.admin(programs));
+            run("admin" + node, List.of(), "bin/run-admin", environment);
+        }
+        IntStream.rangeClosed(1, nodes.size())
+                .forEach(node -> awaitReady("admin" + node, LOOPBACK, ports.get(node - 1)));
+        return ports.stream().map(port -> "http://" + LOOPBACK + ":" + port).toList();
+    }
+
     private String members(int node) {
         List<String> all = new ArrayList<>();
         for (int i = 1; i <= Math.max(founders, node); i++) {
