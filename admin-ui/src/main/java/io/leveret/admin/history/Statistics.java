@@ -112,7 +112,7 @@ public class Statistics {
         try {
             samples.deleteAllInBatch();
         } catch (DataAccessException broken) {
-            LOG.warn("The database fails, so the older samples of the statistics stay", broken);
+            LOG.warn("Database error: cannot delete the old statistics samples", broken);
         }
     }
 
@@ -140,7 +140,7 @@ public class Statistics {
             samples.save(new StatisticsSample(sample));
             samples.deleteOlderThan(sample.takenAt().minus(KEPT_FOR));
         } catch (DataAccessException broken) {
-            LOG.warn("The database fails, so a sample of the statistics is not stored", broken);
+            LOG.warn("Database error: cannot store a statistics sample", broken);
         }
     }
 }

@@ -43,7 +43,7 @@ class TimelineCopy {
         try {
             table.prune();
         } catch (DataAccessException | TransactionException broken) {
-            LOG.warn("The database fails, so the history is not pruned: {}", broken.toString());
+            LOG.warn("Database error: cannot prune the history: {}", broken.toString());
         }
     }
 
@@ -64,7 +64,7 @@ class TimelineCopy {
             LOG.debug("The timeline cannot be read. Nodes of release 1.0.0 have none", noAnswer);
             return false;
         } catch (DataAccessException | TransactionException broken) {
-            LOG.warn("The database fails, so the timeline is not copied: {}", broken.toString());
+            LOG.warn("Database error: cannot copy the timeline: {}", broken.toString());
             return false;
         } finally {
             copying.unlock();

@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.QuoteHint;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
@@ -155,11 +156,7 @@ final class PolicyVerbs {
             return ControlClient.JSON.valueToTree(LenientJson.read(json));
         } catch (NotJsonException fault) {
             throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "JSON decoding error. Reason: " + fault.getMessage()
-                            + (json.matches("(?s).*[\\u2018-\\u201F].*")
-                                    ? ". The text has typographic quotes: replace them with \" and '"
-                                    : ""));
+                    CtlFailure.UNAVAILABLE, "JSON decoding error. Reason: " + fault.getMessage() + QuoteHint.of(json));
         }
     }
 

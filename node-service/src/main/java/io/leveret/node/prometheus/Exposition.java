@@ -69,7 +69,7 @@ final class Exposition {
         Throwable fault = Containment.faultOf(series);
         // One fault may concern every object, at every scrape.
         if (fault != null && ++failures == 1) {
-            LOG.error("the metric {} is left out for {}", metric, of, fault);
+            LOG.error("cannot compute the metric {} for {}, so the scrape omits it", metric, of, fault);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.prometheus;
 
+import io.leveret.model.Causes;
 import io.leveret.node.runtime.Interruption;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import jakarta.servlet.http.HttpServlet;
@@ -63,7 +64,7 @@ final class MetricsServlet extends HttpServlet {
             refuse(
                     response,
                     HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                    "the broker is stopping, or too busy to answer: " + e);
+                    "the broker is stopping, or too busy to respond: " + Causes.describe(e));
         } catch (InterruptedException e) {
             Interruption.keep();
             refuse(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "this node is stopping");

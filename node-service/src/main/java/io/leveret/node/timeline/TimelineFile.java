@@ -1,5 +1,6 @@
 package io.leveret.node.timeline;
 
+import io.leveret.model.Causes;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.runtime.AtomicFile;
@@ -55,7 +56,10 @@ final class TimelineFile {
             LOG.debug("{} does not exist yet", path);
         } catch (IOException e) {
             isCorrupt = true;
-            LOG.warn("{} cannot be read, so the timeline starts with the other nodes' copies: {}", path, e.toString());
+            LOG.warn(
+                    "{} cannot be read, so the timeline starts with the other nodes' copies: {}",
+                    path,
+                    Causes.describe(e));
         }
         TimelineLog.Slice slice;
         do {
@@ -105,7 +109,10 @@ final class TimelineFile {
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
-                LOG.warn("{} cannot be written, so the timeline is only in memory for now: {}", path, e.toString());
+                LOG.warn(
+                        "{} cannot be written, so the timeline is only in memory for now: {}",
+                        path,
+                        Causes.describe(e));
             }
             isFailing = true;
         }

@@ -236,6 +236,25 @@ class BackgroundRightsMatrixTest {
         }
     }
 
+    @Test
+    void aFailedDefinitionSyncNamesTheOtherClusterAndTheStatusButNoPassword() {
+        api.createContext("/locked", exchange -> {
+            exchange.sendResponseHeaders(401, -1);
+            exchange.close();
+        });
+        String other = "http://a:hidden@127.0.0.1:" + api.getAddress().getPort() + "/locked";
+        List<String> brokers = List.of("amqp://guest:guest@127.0.0.1:" + node.amqpPort);
+        node.define(new DefinitionChange.SetMigration(
+                new Migration(other, brokers, false, List.of(), 0, List.of(), new UserName("guest"))));
+        try {
+            assertThat(ask("POST", "/node/migration/follow", "", "").body())
+                    .contains("definition sync from 127.0.0.1 failed: HTTP 401")
+                    .doesNotContain("hidden");
+        } finally {
+            ask("DELETE", "/migration?force=true", "", "");
+        }
+    }
+
     /** The node of the queue's leader gets the request from another node, as the operator's. */
     @Test
     void aMoveThatIsHandedOverKeepsItsAuthor() {

@@ -20,7 +20,7 @@ class ExpositionTest {
                     .objects(List.of("1", "none", "-1"), each -> Labels.of("queue", each))
                     .counter("taken_total", "A counter cannot be negative", Double::parseDouble)
                     .gauge("length", "The length of the name", String::length);
-            assertThat(log.has("the metric taken_total is left out for {queue=\"none\"}"))
+            assertThat(log.has("cannot compute the metric taken_total for {queue=\"none\"}"))
                     .isTrue();
         }
 

@@ -78,6 +78,10 @@ public final class SourceClusterApi {
         }
     }
 
+    public String host() {
+        return host;
+    }
+
     /** The address without user and password. */
     public String shown() {
         return base;

@@ -53,13 +53,20 @@ public final class MigrationFollower {
             // Users and policies of this cluster could open the old one up, or change its queues.
             later = new LaterDefinitions(migration.isBack() ? LaterDefinitions.TOPOLOGY : LaterDefinitions.ALL);
         }
+        String host = "the other cluster";
         try {
-            return follow(migration);
+            SourceClusterApi other = new SourceClusterApi(migration.source());
+            host = other.host();
+            return follow(migration, other);
         } catch (MigrationException e) {
-            return List.of(String.valueOf(e.getMessage()));
+            return failed(migration, host, String.valueOf(e.getMessage()));
         } catch (ControlRefusal e) {
-            return List.of(e.reason());
+            return failed(migration, host, e.reason());
         }
+    }
+
+    private static List<String> failed(Migration migration, String host, String reason) {
+        return List.of("definition sync " + (migration.isBack() ? "to " : "from ") + host + " failed: " + reason);
     }
 
     private boolean isFirstNode(ClusterImage image) {
@@ -70,8 +77,7 @@ public final class MigrationFollower {
                 .equals(Optional.of(scope.store().localNode()));
     }
 
-    private List<String> follow(Migration migration) throws MigrationException {
-        SourceClusterApi other = new SourceClusterApi(migration.source());
+    private List<String> follow(Migration migration, SourceClusterApi other) throws MigrationException {
         JsonNode there = other.get(DEFINITIONS);
         JsonNode here = Json.parse(DefinitionsExport.file(scope.store().image(), scope.version()));
         JsonNode from = migration.isBack() ? here : there;

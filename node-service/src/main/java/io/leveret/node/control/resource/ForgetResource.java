@@ -72,8 +72,8 @@ public final class ForgetResource {
             Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));
         }
         Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));
-        LOG.warn("node {} is forgotten", node);
-        lost.forEach(each -> LOG.warn("queue {} has lost what only {} had", each.queue(), node));
+        LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
+        lost.forEach(each -> LOG.warn("queue {} has lost the messages that only node {} had", each.queue(), node));
         // The operator may stop the next node at once.
         Await.result(store.voteEnded(node));
         return answer(lost);
