@@ -121,6 +121,8 @@ final class ClusterEvents {
             return before == null ? null : ClusterEvent.REMOVED;
         } else if (before == null) {
             return ClusterEvent.JOINED;
+        } else if (!before.storeId().equals(after.storeId())) {
+            return ClusterEvent.WIPED;
         } else if (before.isLive() != after.isLive()) {
             return after.isLive() ? ClusterEvent.RETURNED : ClusterEvent.DOWN;
         }

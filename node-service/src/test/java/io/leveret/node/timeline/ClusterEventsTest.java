@@ -106,6 +106,13 @@ class ClusterEventsTest {
     }
 
     @Test
+    void aNodeThatLostItsDiskDoesNotSimplyReturn() {
+        apply(new ClusterCommand.NodeUp(A, 2, new UUID(2, 2), NodeRole.BROKER, Set.of()));
+
+        assertThat(reported).extracting(Event::kind).containsOnly(ClusterEvent.WIPED);
+    }
+
+    @Test
     void anEventOfManyVhostsIsBoundedAndKeepsItsTotalAndItsWorst() {
         Map<QueueName, QueueSet.Effect> queues = new HashMap<>();
         for (int i = 0; i < 1_000; i++) {

@@ -14,7 +14,7 @@ final class Entries {
                 order,
                 topic,
                 new TimelineEntry.Author("ops", "api", "a"),
-                new TimelineEntry.Action("save", "policy", "/", "line\nbreak ü"),
+                new TimelineEntry.Action("save", "policy", "/", "line\nbreak ü, half a pair \ud800."),
                 new TimelineEntry.Result("done", null, null, after),
                 List.of());
     }

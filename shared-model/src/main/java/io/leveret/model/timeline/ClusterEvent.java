@@ -9,6 +9,7 @@ public enum ClusterEvent {
     STOPPING("node %s is shutting down"),
     DOWN("node %s went down"),
     RETURNED("node %s returned"),
+    WIPED("node %s returned with an empty data directory"),
     RESTARTED("node %s restarted"),
     REMOVED("node %s left the cluster"),
     MEMORY_ALARM("memory alarm on %s"),
