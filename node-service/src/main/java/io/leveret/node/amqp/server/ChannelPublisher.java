@@ -5,6 +5,7 @@ import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;

@@ -5,6 +5,7 @@ import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
+import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;

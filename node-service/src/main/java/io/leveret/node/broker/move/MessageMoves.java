@@ -8,6 +8,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;

@@ -5,6 +5,7 @@ import io.leveret.node.broker.move.Destinations.Way;
 import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.vhost.Confirms;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

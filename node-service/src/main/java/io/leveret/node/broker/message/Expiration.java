@@ -1,6 +1,5 @@
-package io.leveret.node.amqp.server;
+package io.leveret.node.broker.message;
 
-import io.leveret.node.broker.message.MessageProperties;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 

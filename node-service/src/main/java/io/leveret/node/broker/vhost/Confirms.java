@@ -1,4 +1,4 @@
-package io.leveret.node.broker.move;
+package io.leveret.node.broker.vhost;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
@@ -12,27 +12,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /** A publisher whose answers are stages. Owned by its executor, on which the stages complete. */
-final class Confirms implements Publisher {
+public final class Confirms implements Publisher {
     private final SerialExecutor executor;
     private final long serial;
     private final Map<Long, CompletableFuture<Boolean>> unanswered = new HashMap<>();
     private final UsedQueues used = new UsedQueues();
     private long lastNumber;
 
-    Confirms(SerialExecutor executor, long serial) {
+    public Confirms(SerialExecutor executor, long serial) {
         this.executor = executor;
         this.serial = serial;
     }
 
     /** @return whether the queue has confirmed the message */
-    CompletableFuture<Boolean> publish(QueueHandle queue, Message message, boolean isRedelivered) {
+    public CompletableFuture<Boolean> publish(QueueHandle queue, Message message, boolean isRedelivered) {
         return isRedelivered
                 ? ask(queue, number -> queue.publishAgain(this, number, message))
                 : ask(queue, number -> queue.publish(this, number, message));
     }
 
     /** @return whether the messages have left the queue for good */
-    CompletableFuture<Boolean> settle(QueueHandle queue, RunSet ids) {
+    public CompletableFuture<Boolean> settle(QueueHandle queue, RunSet ids) {
         return ask(queue, number -> queue.settle(this, number, ids));
     }
 
@@ -44,7 +44,7 @@ final class Confirms implements Publisher {
         return answer;
     }
 
-    void close() {
+    public void close() {
         used.close(this);
     }
 
