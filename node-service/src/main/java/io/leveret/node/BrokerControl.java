@@ -91,7 +91,7 @@ final class BrokerControl {
                 new AlarmThresholds(parts.memory, parts.disk),
                 parts.amqp.connections()::closeConnection,
                 parts.planner,
-                new MessageMoves(config.nodeName(), base.store(), base.clock(), figures::blockedBy),
+                new MessageMoves(config.nodeName(), base.store(), base.clock(), parts.vhosts),
                 parts.bridges,
                 parts.links,
                 config.shovels(),
@@ -102,7 +102,6 @@ final class BrokerControl {
                 config.shown(),
                 () -> certificates(config),
                 base.version(),
-                config.limits().server().messageBytesMax(),
                 base.randomness(),
                 base.loops().next());
     }

@@ -14,6 +14,7 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
+import io.leveret.node.broker.vhost.PublishServices;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -110,7 +111,8 @@ final class BrokerParts {
                 clock,
                 config.publishDeadline().toNanos()));
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), base.randomness());
-        vhosts = new VirtualHosts(new VhostServices(store, queues, loops.next(), base.randomness()));
+        vhosts = new VirtualHosts(
+                new VhostServices(store, queues, loops.next(), base.randomness(), publishing(replies)));
         authenticator = new Authenticator(
                 store,
                 opened.add(new WorkerPool("hashing", HASHING_THREADS, HASHING_WAITING_MAX)),
@@ -124,13 +126,7 @@ final class BrokerParts {
         amqp = opened.add(new AmqpServer(
                 listeners,
                 new BrokerServices(
-                        vhosts,
-                        authenticator,
-                        permissions,
-                        replies,
-                        usage,
-                        server::answer,
-                        base.journal()::isCongested),
+                        vhosts, authenticator, permissions, usage, server::answer, base.journal()::isCongested),
                 loops,
                 clock,
                 faults));
@@ -166,6 +162,15 @@ final class BrokerParts {
                 faults);
     }
 
+    private PublishServices publishing(ClusterReplies replies) {
+        return new PublishServices(
+                base.config().nodeName().value(),
+                base.config().limits().server().messageBytesMax(),
+                replies,
+                vhost -> amqp.connections().blockedBy(vhost),
+                (vhost, exchange, copies) -> amqp.connections().published(vhost, exchange, copies));
+    }
+
     private LinkServices linkServices() {
         SerialExecutor loop = base.loops().next();
         return new LinkServices(
@@ -185,7 +190,6 @@ final class BrokerParts {
                         base.store(),
                         vhosts,
                         permissions,
-                        () -> amqp.connections().alarm() != null,
                         base.config().limits().server().messageBytesMax(),
                         loop,
                         base.clock(),

@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** A node as {@link BrokerParts} wires it, behind a real HTTP server. Its metadata is in memory, which saves the start of Raft. */
 public final class ControlFixture implements AutoCloseable, NodeControl {
@@ -82,6 +83,12 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     /** @param environment further settings */
     public ControlFixture(Path folder, Map<String, String> environment) throws Exception {
+        this(folder, environment, listener -> listener);
+    }
+
+    /** @param listener changes the AMQP listener, which has the defaults whatever the settings say */
+    public ControlFixture(Path folder, Map<String, String> environment, UnaryOperator<AmqpServerConfig> listener)
+            throws Exception {
         LoggedErrors.watch();
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(Map.of("LEVERET_SECRET", SECRET, "LEVERET_DATA", folder.toString(), "LEVERET_BIND", "127.0.0.1"));
@@ -120,7 +127,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                         loops,
                         clock,
                         randomness),
-                AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", name + "/1"),
+                listener.apply(AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", name + "/1")),
                 opened,
                 faults);
         amqp = parts.amqp;

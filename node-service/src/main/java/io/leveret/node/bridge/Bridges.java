@@ -4,7 +4,6 @@ import io.leveret.model.NodeName;
 import io.leveret.model.view.BridgeSummary;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
@@ -30,7 +29,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +52,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     /**
      * What bridges need of their node.
      *
-     * @param isBlocked whether an alarm blocks publishers
      * @param messageBytesMax a larger message stays at the other broker
      * @param executor an event loop
      */
@@ -62,7 +59,6 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             MetadataStore store,
             VirtualHosts vhosts,
             Permissions permissions,
-            BooleanSupplier isBlocked,
             int messageBytesMax,
             SerialExecutor executor,
             NodeClock clock,
@@ -103,10 +99,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
                 node.vhosts(),
                 node.permissions(),
                 this::clusterName,
-                node.isBlocked(),
                 node.store().localNode() + "/" + node.store().boot(),
-                executor,
-                PublisherKind.BRIDGE.serials());
+                executor);
     }
 
     /**

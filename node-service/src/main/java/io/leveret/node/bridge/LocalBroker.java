@@ -15,8 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * What the ends of bridges in this cluster use. They publish and consume inside this node, without a connection.
  *
  * @param clusterName the name of this cluster
- * @param isBlocked whether an alarm blocks publishers
  * @param ownerPrefix begins the ids of the owners of exclusive queues: {@code <node>/<boot>}
  * @param executor an event loop
  */
@@ -32,16 +29,14 @@ record LocalBroker(
         VirtualHosts vhosts,
         Permissions permissions,
         Supplier<String> clusterName,
-        BooleanSupplier isBlocked,
         String ownerPrefix,
-        SerialExecutor executor,
-        AtomicLong serials) {
+        SerialExecutor executor) {
 
     private static final long ANSWER_SECONDS_MAX = 30;
 
     /** The same broker for one bridge, whose tasks run on this executor. */
     LocalBroker on(SerialExecutor own) {
-        return new LocalBroker(vhosts, permissions, clusterName, isBlocked, ownerPrefix, own, serials);
+        return new LocalBroker(vhosts, permissions, clusterName, ownerPrefix, own);
     }
 
     UserRights rights(@Nullable UserName user) {
@@ -49,7 +44,7 @@ record LocalBroker(
     }
 
     long nextSerial() {
-        return serials.getAndIncrement();
+        return vhosts.nextSerial();
     }
 
     VirtualHost vhost(VhostName name) throws BridgeException {

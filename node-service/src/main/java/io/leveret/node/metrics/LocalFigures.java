@@ -56,11 +56,6 @@ public final class LocalFigures {
         this.recentQueues = new RecentQueues(clock);
     }
 
-    /** The reason why publishers are blocked, on this node as on all others; null when they are not. */
-    public @Nullable String blockedBy() {
-        return connections.alarm();
-    }
-
     /**
      * A report with the requested parts.
      *

@@ -168,7 +168,6 @@ class PeersTest {
                 Map.of(),
                 List::of,
                 "1",
-                1,
                 randomness,
                 loops.next());
     }
@@ -184,7 +183,7 @@ class PeersTest {
     private LocalFigures figures() {
         AmqpServer amqp = new AmqpServer(
                 AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", SELF + "/1"),
-                new BrokerServices(null, null, new Permissions(store), null, UsageElsewhere.NOWHERE, null, () -> false),
+                new BrokerServices(null, null, new Permissions(store), UsageElsewhere.NOWHERE, null, () -> false),
                 loops,
                 clock,
                 faults);

@@ -21,6 +21,8 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.vhost.DeadLetterRouter;
+import io.leveret.node.broker.vhost.LocalReplies;
+import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.replication.core.Seams;
@@ -108,7 +110,8 @@ final class SimulatedDeadLetters {
                 definitions,
                 name -> name.equals(TARGET) && node.counterpart.client().knowsQueue() ? handle : null,
                 node.executor,
-                NO_CHANCE));
+                NO_CHANCE,
+                TestPublishing.with(new LocalReplies(NO_CHANCE, () -> 1))));
         return new DeadLetterRouter(vhosts, definitions, node.executor);
     }
 

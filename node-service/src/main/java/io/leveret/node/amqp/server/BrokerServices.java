@@ -3,14 +3,12 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UsageElsewhere;
-import io.leveret.node.broker.vhost.ReplyRoutes;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import java.util.function.BooleanSupplier;
 
 /**
  * The parts of the broker that client connections use.
  *
- * @param replies delivers the answers of direct reply-to
  * @param usage counts the connections and channels on other nodes, for the limits of users and vhosts
  * @param isCongested true while the journal has more to write than the disk keeps up with; publishers are slowed down
  *     then
@@ -19,7 +17,6 @@ public record BrokerServices(
         VirtualHosts vhosts,
         Authenticator authenticator,
         Permissions permissions,
-        ReplyRoutes replies,
         UsageElsewhere usage,
         ReplicationRequests replication,
         BooleanSupplier isCongested) {}

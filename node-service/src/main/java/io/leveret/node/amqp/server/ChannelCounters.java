@@ -1,12 +1,14 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.vhost.PublishServices;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The counters of one channel. Used on the connection's event loop. */
-final class ChannelCounters {
+final class ChannelCounters implements PublishServices.Counts {
     /** Deliveries from further queues appear only in the sums of the channel. */
     static final int QUEUES_MAX = 256;
 
@@ -26,6 +28,13 @@ final class ChannelCounters {
 
     ChannelCounters(ClientTotals totals) {
         this.share = totals.newShare();
+    }
+
+    @Override
+    public void published(VhostName vhost, String exchange, int queues) {
+        published++;
+        routed += queues;
+        exchanges.published(exchange, queues);
     }
 
     /** The channel is in confirm mode from now on. */

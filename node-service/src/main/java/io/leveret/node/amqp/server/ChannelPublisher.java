@@ -4,17 +4,14 @@ import io.leveret.node.amqp.server.ContentAssembler.Content;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
-import io.leveret.node.broker.auth.UserRights;
-import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.MessageProperties;
-import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.broker.vhost.ReplyAddress;
+import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -26,11 +23,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publishing side of a channel: checks a publish, routes it, passes it to the queues and confirms it. Every publish
+ * The publishing side of a channel: takes each publish along the {@link PublishPath}, and confirms it. Every publish
  * has a number, in confirm mode or not, and each of its queues answers it once. Used on the connection's event loop.
  */
-final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
-    private static final String IMPERSONATOR = "impersonator";
+final class ChannelPublisher implements Publisher, PublishPath.Numbering, PublisherConfirms.Sink {
     /** The number of remembered queues from which deleted ones are removed. */
     private static final int QUEUES_SWEPT_AT_MIN = 64;
     /** Memory of one range of message ids. */
@@ -41,6 +37,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     private final ChannelCounters counters;
     private final DirectReplies replies;
     private final long serial;
+    private final PublishPath path;
     private final PublisherConfirms confirms;
     /** The queues that this channel has published to: they are told when it closes. */
     private final Map<QueueHandle, CopyCounts> queues = new IdentityHashMap<>();
@@ -53,11 +50,8 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     /** The counts of the last queue, so that a publish needs no look-up for them. */
     private CopyCounts lastCopies = new CopyCounts("");
 
-    /** The exchange of the last publish in this batch, for which the write permission was checked. */
-    @Nullable
-    private String allowedExchange;
-
-    private UserRights.RoutingKeys allowedKeys = key -> {};
+    /** The number of the publish that is being passed to its queues. */
+    private long sending;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable HeldPublishes transaction;
@@ -89,6 +83,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
         this.counters = counters;
         this.replies = replies;
         this.serial = serial;
+        this.path = context.vhost().path(WayIn.CLIENT, context.rights(), () -> context.tap(channel.number()), counters);
         this.confirms = new PublisherConfirms(context.window());
     }
 
@@ -117,7 +112,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
 
     /** Whether the channel has published in the current batch. */
     boolean isInBatch() {
-        return allowedExchange != null;
+        return path.isInBatch();
     }
 
     boolean isConfirm() {
@@ -125,33 +120,28 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     }
 
     void publish(Content content) {
-        BasicMethod.Publish method = content.method();
-        if (method.isImmediate()) {
+        if (content.method().isImmediate()) {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         }
-        if (!method.exchange().equals(allowedExchange)) {
-            allowedKeys = context.rights().publish(context.exchange(method.exchange()));
-            allowedExchange = method.exchange();
-            if (transaction != null) {
-                planBatchEnd(); // which asks for the permission again
-            }
-        }
-        allowedKeys.check(method.routingKey());
-        Message message = content.message();
         Routed routed;
         try {
-            routed = context.vhost().route(message);
+            routed = admit(content);
         } catch (BrokerException e) {
             if (e.kind() != BrokerException.Kind.NOT_FOUND) {
                 throw e;
             }
             // Another node may have declared the exchange just now: this node catches up, then routes again.
-            channel.await(
-                    context.vhost().upToDate(),
-                    nothing -> take(content, context.vhost().route(message)));
+            channel.await(context.vhost().upToDate(), nothing -> take(content, admit(content)));
             return;
         }
         take(content, routed);
+    }
+
+    private Routed admit(Content content) {
+        if (transaction != null) {
+            planBatchEnd(); // which asks for the permission again
+        }
+        return path.admitInBatch(content.message(), content.isPlain());
     }
 
     /**
@@ -173,11 +163,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     }
 
     private void take(Content content, Routed routed) {
-        Routed addressed = routed;
-        if (!content.isPlain()) {
-            checkProperties(routed.message());
-            addressed = routed.with(replies.withAddress(routed.message()));
-        }
+        Routed addressed = content.isPlain() ? routed : routed.with(replies.withAddress(routed.message()));
         if (transaction != null) {
             transaction.publish(content, addressed);
         } else {
@@ -188,31 +174,26 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
     /** Gives a publish its number and passes it to its queues. */
     void enqueue(Content content, Routed routed) {
         Message message = routed.message();
-        counters.published++;
-        List<QueueHandle> targets = routed.queues();
-        counters.routed += targets.size();
-        counters.exchanges.published(message.exchange(), targets.size());
-        if (context.vhost().firehose().isOn()) {
-            context.vhost().firehose().published(context.tap(channel.number()), message, targets);
-        }
         long number = confirms.open(message.memoryBytes());
-        if (targets.isEmpty()) {
+        if (routed.queues().isEmpty()) {
             returnOrDrop(content.method(), message, routed.replies().isEmpty());
         }
-        for (int i = 0; i < targets.size(); i++) {
-            QueueHandle queue = targets.get(i);
+        sending = number;
+        path.send(this, this, routed, false);
+        confirms.routed(number, routed.receivers());
+        planBatchEnd();
+        context.control().published();
+    }
+
+    @Override
+    public long numberFor(@Nullable QueueHandle queue, Message message) {
+        if (queue != null) {
             if (queue != lastQueue) {
                 remember(queue, message.exchange());
             }
             lastCopies.published(message.exchange());
-            queue.publish(this, number, message);
         }
-        for (ReplyAddress each : routed.replies()) {
-            context.replies().deliver(this, number, each, message);
-        }
-        confirms.routed(number, targets.size() + routed.replies().size());
-        planBatchEnd();
-        context.control().published();
+        return sending;
     }
 
     /** Settles messages for a transaction. The queue answers as it answers a publish. */
@@ -255,21 +236,6 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
                 message);
     }
 
-    private void checkProperties(Message message) {
-        MessageProperties properties = MessageProperties.of(message);
-        String user = properties.text(Property.USER_ID);
-        String login = context.login().user().value();
-        if (user != null && !user.equals(login) && !context.login().tags().contains(IMPERSONATOR)) {
-            throw AmqpException.channel(
-                    ReplyCode.PRECONDITION_FAILED,
-                    "user_id property set to '" + user + "' but authenticated user was '" + login + "'");
-        }
-        String fault = Expiration.fault(properties);
-        if (fault != null) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, fault);
-        }
-    }
-
     @Override
     public void answered(long number, boolean isConfirmed) {
         confirms.answered(number, isConfirmed);
@@ -292,7 +258,7 @@ final class ChannelPublisher implements Publisher, PublisherConfirms.Sink {
 
     private void endBatch() {
         isBatchEndPlanned = false;
-        allowedExchange = null;
+        path.endBatch();
         if (!isClosed) {
             counters.confirmed += confirms.collect(this);
             if (transaction != null) {

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * What all clients of this node have done since its broker started. The sums never fall, also when a channel closes.
  * Channels and connections count by themselves, and add their growth here when they are read and when they close. So no
- * message touches memory that event loops share. Any thread.
+ * message of a channel touches memory that event loops share. Any thread.
  */
 public final class ClientTotals {
     /** What is counted: messages, unless the name says otherwise. */
@@ -36,6 +36,12 @@ public final class ClientTotals {
     /** The sum, with all that {@link ConnectionRegistry#connections} and {@link ConnectionRegistry#channels} have shown. */
     public long get(Total total) {
         return sums.get(total.ordinal());
+    }
+
+    /** A publish without a channel. */
+    void published(int queues) {
+        sums.incrementAndGet(Total.PUBLISHED.ordinal());
+        sums.addAndGet(Total.ROUTED.ordinal(), queues);
     }
 
     Share newShare() {

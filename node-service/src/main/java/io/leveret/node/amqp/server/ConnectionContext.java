@@ -5,10 +5,8 @@ import io.leveret.model.QueueName;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.UserRights;
-import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.vhost.Firehose;
-import io.leveret.node.broker.vhost.ReplyRoutes;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -28,7 +26,6 @@ record ConnectionContext(
         Login login,
         VirtualHost vhost,
         UserRights rights,
-        ReplyRoutes replies,
         ReplicationRequests replication,
         SerialExecutor executor,
         NodeClock clock,
@@ -88,11 +85,7 @@ record ConnectionContext(
 
     /** This connection and one of its channels, for traces. */
     Firehose.Tap tap(int channel) {
-        return new Firehose.Tap(
-                QueueOwner.parse(owner).node().value(),
-                name,
-                channel,
-                login.user().value());
+        return new Firehose.Tap(name, channel, login.user().value());
     }
 
     QueueName queue(String queue) {

@@ -341,7 +341,6 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 login,
                 vhost.by(login.user().value()),
                 new UserRights(services.permissions(), login.user()),
-                services.replies(),
                 services.replication(),
                 executor,
                 clock,

@@ -56,9 +56,15 @@ public final class ConnectionRegistry {
     /** How many connections and channels were opened and closed since the node started. */
     public record Churn(long connectionsOpened, long connectionsClosed, long channelsOpened, long channelsClosed) {}
 
-    /** The publishes of channels that are closed, by exchange. */
+    /** The publishes of channels that are closed, and those without a channel, by exchange. */
     public Map<ExchangeName, PublishCounts> publishedBefore() {
         return exchanges.all();
+    }
+
+    /** Counts a publish that came through no channel. */
+    public void published(VhostName vhost, String exchange, int queues) {
+        totals.published(queues);
+        exchanges.add(new ExchangeName(vhost, exchange), new PublishCounts(1, queues));
     }
 
     /** From now on {@link #publishedBefore} has only exchanges that exist. */
@@ -195,8 +201,7 @@ public final class ConnectionRegistry {
     }
 
     /** Why the publishers of a vhost are blocked; null when they are not. */
-    @Nullable
-    String blockedBy(@Nullable VhostName vhost) {
+    public @Nullable String blockedBy(@Nullable VhostName vhost) {
         String reason = alarm;
         return reason == null && vhost != null && switching.contains(vhost) ? "switchover to another cluster" : reason;
     }
@@ -310,7 +315,10 @@ public final class ConnectionRegistry {
 
     void channelClosed(VhostName vhost, ChannelCounters counters) {
         counters.report();
-        exchanges.add(vhost, counters.exchanges.snapshot());
+        for (ChannelStatistics.Exchange each : counters.exchanges.snapshot()) {
+            exchanges.add(
+                    new ExchangeName(vhost, each.exchange()), new PublishCounts(each.publishIn(), each.publishOut()));
+        }
         channelsClosed.incrementAndGet();
     }
 }

@@ -7,6 +7,7 @@ import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.message.PropertyIndex;
+import io.leveret.node.broker.vhost.PublishPath;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -71,13 +72,10 @@ final class ContentAssembler implements BodyBudget.BodyListener {
         } else if (classId != BasicMethod.CLASS_ID) {
             throw headerExpected("one for class " + classId);
         }
-        if (bodySize < 0 || bodySize > bodyBytesMax) {
+        String tooLarge = PublishPath.sizeFault("message size", bodySize, bodyBytesMax);
+        if (tooLarge != null) {
             method = null;
-            throw AmqpException.channel(
-                            ReplyCode.PRECONDITION_FAILED,
-                            "message size " + Long.toUnsignedString(bodySize) + " is larger than configured max size "
-                                    + bodyBytesMax)
-                    .at(BasicMethod.CLASS_ID, 40);
+            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, tooLarge).at(BasicMethod.CLASS_ID, 40);
         }
         readProperties(properties);
         hasHeader = true;

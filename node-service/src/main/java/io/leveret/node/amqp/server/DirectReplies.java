@@ -57,7 +57,7 @@ final class DirectReplies implements ReplyConsumer {
         }
         consumerTag = tag;
         template = new DeliverTemplate(channelNumber, tag);
-        address = context.replies().open(this);
+        address = context.vhost().replies().open(this);
     }
 
     boolean isConsumer(String tag) {
@@ -94,7 +94,7 @@ final class DirectReplies implements ReplyConsumer {
         ReplyAddress asked = ReplyAddress.parse(name);
         return asked == null
                 ? CompletableFuture.completedFuture(false)
-                : context.replies().isOpen(asked);
+                : context.vhost().replies().isOpen(asked);
     }
 
     @Override
@@ -112,7 +112,7 @@ final class DirectReplies implements ReplyConsumer {
     /** Ends the consumer, because it is cancelled or the channel closes. */
     void close() {
         if (address != null) {
-            context.replies().close(address);
+            context.vhost().replies().close(address);
             address = null;
         }
     }

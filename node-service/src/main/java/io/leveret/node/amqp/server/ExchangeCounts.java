@@ -44,7 +44,7 @@ final class ExchangeCounts {
 
     /** A publish has reached no queue. */
     void unroutable(String exchange, boolean isReturned) {
-        Count count = counts.get(exchange);
+        Count count = find(exchange);
         if (count != null) {
             count.returned += isReturned ? 1 : 0;
             count.dropped += isReturned ? 0 : 1;

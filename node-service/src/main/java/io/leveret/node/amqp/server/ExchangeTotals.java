@@ -1,16 +1,14 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.model.ExchangeName;
-import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 
 /**
- * Sums up, for each exchange, the publishes of channels that are closed. Any thread. Bound: one entry for each exchange
+ * Sums up, for each exchange, the publishes that no open channel counts. Any thread. Bound: one entry for each exchange
  * that exists.
  */
 final class ExchangeTotals {
@@ -28,14 +26,11 @@ final class ExchangeTotals {
         });
     }
 
-    void add(VhostName vhost, List<ChannelStatistics.Exchange> counts) {
-        for (ChannelStatistics.Exchange each : counts) {
-            ExchangeName name = new ExchangeName(vhost, each.exchange());
-            totals.merge(name, new PublishCounts(each.publishIn(), each.publishOut()), PublishCounts::plus);
-            // Checked afterwards, because the exchange may be deleted at any moment.
-            if (!exists.test(name)) {
-                totals.remove(name);
-            }
+    void add(ExchangeName name, PublishCounts counts) {
+        totals.merge(name, counts, PublishCounts::plus);
+        // Checked afterwards, because the exchange may be deleted at any moment.
+        if (!exists.test(name)) {
+            totals.remove(name);
         }
     }
 

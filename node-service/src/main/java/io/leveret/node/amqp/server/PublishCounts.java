@@ -3,7 +3,7 @@ package io.leveret.node.amqp.server;
 /**
  * How many messages were published to an exchange.
  *
- * @param publishIn messages that clients published to it
+ * @param publishIn messages that were published to it
  * @param publishOut copies that queues received; a message that is routed to three queues counts three times
  */
 public record PublishCounts(long publishIn, long publishOut) {

@@ -126,7 +126,7 @@ public final class Authenticator {
         if (known == null || !proof.test(known)) {
             return new Checked(known, null);
         }
-        return new Checked(known, new Login(known.name(), Set.copyOf(known.tags())));
+        return new Checked(known, new Login(known.name()));
     }
 
     private static @Nullable UserDefinition known(DefinitionsImage image, String user) {

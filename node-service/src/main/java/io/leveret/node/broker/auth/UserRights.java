@@ -68,6 +68,11 @@ public final class UserRights {
         }
     }
 
+    /** The only {@code user_id} that the user's own messages may have; null if they may have any. */
+    public @Nullable String onlyUserId() {
+        return user == null || permissions.hasTag(user, IMPERSONATOR) ? null : user.value();
+    }
+
     /** For making the broker publish messages that have this {@code user_id}. */
     public void publishAs(String userId) {
         if (user != null && !user.value().equals(userId) && !permissions.hasTag(user, IMPERSONATOR)) {

@@ -12,8 +12,10 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.Deaths;
+import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.runtime.NodeClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ final class Destinations {
     private static final String NOBODY = "";
 
     private final VirtualHost vhost;
+    private final PublishPath path;
     private final QueueName source;
     private final MoveRequest request;
     private final Definitions definitions;
@@ -32,6 +35,7 @@ final class Destinations {
 
     Destinations(VirtualHost vhost, QueueName source, MoveRequest request, Definitions definitions, NodeClock clock) {
         this.vhost = vhost;
+        this.path = vhost.path(WayIn.MOVE);
         this.source = source;
         this.request = request;
         this.definitions = definitions;
@@ -51,6 +55,10 @@ final class Destinations {
         static Way none(Message message, String obstacle) {
             return new Way(message, List.of(), obstacle);
         }
+    }
+
+    PublishPath path() {
+        return path;
     }
 
     Way of(Message message) {
@@ -79,7 +87,7 @@ final class Destinations {
         QueueHandle queue = vhost.findQueue(name, NOBODY);
         return queue == null
                 ? Way.none(message, "queue '" + name + "' does not exist, or is exclusive")
-                : new Way(message, List.of(queue), null);
+                : new Way(message, path.admit(message, queue).queues(), null);
     }
 
     private Way toDeadLetterExchange(Message message) {
@@ -92,7 +100,7 @@ final class Destinations {
             return Way.none(message, "the queue has no dead-letter exchange");
         }
         try {
-            Routed routed = vhost.routeInside(dead);
+            Routed routed = path.admit(dead);
             List<QueueHandle> others = routed.queues().stream()
                     .filter(each -> !each.name().equals(source))
                     .toList();

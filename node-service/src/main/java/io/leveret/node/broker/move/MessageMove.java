@@ -6,6 +6,7 @@ import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.Confirms;
+import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,28 +40,24 @@ final class MessageMove {
     private final Sender sender;
     private final Confirms confirms;
     private final MoveCounters tally;
-    private final Supplier<@Nullable String> alarm;
+    private final PublishPath path;
     private final Supplier<@Nullable String> refusal;
     private final SerialExecutor executor;
     private MoveSource taker;
     private boolean isCancelled;
 
-    /**
-     * @param alarm why publishers are blocked; null while they are not
-     * @param refusal why the author may not move these messages any more; null while the author may
-     */
+    /** @param refusal why the author may not move these messages any more; null while the author may */
     MessageMove(
             QueueHandle source,
             Destinations destinations,
             Confirms confirms,
             MoveCounters tally,
-            Supplier<@Nullable String> alarm,
             Supplier<@Nullable String> refusal) {
         this.source = source;
         this.sender = new Sender(destinations, confirms);
         this.confirms = confirms;
         this.tally = tally;
-        this.alarm = alarm;
+        this.path = destinations.path();
         this.refusal = refusal;
         this.executor = confirms.executor();
         this.taker = new MoveSource(source, executor);
@@ -94,7 +91,7 @@ final class MessageMove {
     }
 
     private void next() {
-        String blocked = alarm.get();
+        String blocked = path.blockedBy();
         String refused = refusal.get();
         tally.show(MoveView.RUNNING, blocked == null ? null : "publishers are blocked: " + blocked);
         if (tally.left() == 0) {

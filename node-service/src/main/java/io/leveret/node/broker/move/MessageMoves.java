@@ -5,16 +5,14 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
-import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +27,14 @@ public final class MessageMoves {
     private final NodeName node;
     private final Definitions definitions;
     private final NodeClock clock;
-    private final Supplier<@Nullable String> alarm;
-    private final AtomicLong serials = PublisherKind.MOVE.serials();
+    private final VirtualHosts vhosts;
     private final List<MessageMove> moves = new ArrayList<>();
 
-    /** Knows no move yet. @param alarm why publishers are blocked; null while they are not */
-    public MessageMoves(NodeName node, Definitions definitions, NodeClock clock, Supplier<@Nullable String> alarm) {
+    public MessageMoves(NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts) {
         this.node = node;
         this.definitions = definitions;
         this.clock = clock;
-        this.alarm = alarm;
+        this.vhosts = vhosts;
     }
 
     /**
@@ -70,9 +66,8 @@ public final class MessageMoves {
         MessageMove move = new MessageMove(
                 source,
                 new Destinations(vhost, source.name(), request, definitions, clock),
-                new Confirms(loop, serials.getAndIncrement()),
+                vhosts.confirms(loop, false),
                 new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
-                alarm,
                 refusal);
         moves.add(move);
         move.start();

@@ -6,6 +6,7 @@ import io.leveret.node.broker.move.MoveSource.Delivery;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.vhost.Confirms;
+import io.leveret.node.broker.vhost.Routed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,22 +99,20 @@ final class Sender {
                 return CompletableFuture.completedFuture(new Sent(delivery, Way.none(message, obstacle)));
             }
         }
-        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         for (QueueHandle each : way.queues()) {
             limited.computeIfPresent(each, (same, filling) -> filling.with(message));
-            answers.add(confirms.publish(each, message, delivery.isRedelivered()));
         }
-        return all(answers).thenApply(confirmed -> new Sent(delivery, answered(way, confirmed)));
+        CompletableFuture<List<QueueHandle>> answer = new CompletableFuture<>();
+        confirms.publish(
+                destinations.path(), new Routed(message, way.queues()), delivery.isRedelivered(), answer::complete);
+        return answer.thenApply(refusing -> new Sent(delivery, answered(way, refusing)));
     }
 
-    private Way answered(Way way, List<Boolean> confirmed) {
-        int refuser = confirmed.indexOf(false);
-        if (refuser >= 0) {
+    private Way answered(Way way, List<QueueHandle> refusing) {
+        if (!refusing.isEmpty()) {
             return Way.none(
                     way.message(),
-                    close(
-                            way.queues().get(refuser),
-                            "did not confirm: it is full, or has no leader, or too few mirrors"));
+                    close(refusing.get(0), "did not confirm: it is full, or has no leader, or too few mirrors"));
         }
         return destinations.isIntact(way) ? way : Way.none(way.message(), "the destination was deleted");
     }

@@ -3,7 +3,7 @@ package io.leveret.node.broker.queue;
 import io.leveret.node.runtime.SerialExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** A channel, or a queue that publishes dead letters, as the queues see it. Its methods are called on its executor. */
+/** A channel, or another publisher, as the queues see it. Its methods are called on its executor. */
 public interface Publisher {
     /** A number for this channel that is never used twice while the node runs. */
     long channelSerial();
@@ -23,7 +23,7 @@ public interface Publisher {
      * then drops such messages. It would otherwise get them later than the copies, and without a mark.
      */
     default boolean isContinuedByOthers() {
-        return deadLetterSource() != null;
+        return false;
     }
 
     /**

@@ -12,10 +12,8 @@ import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
 import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueHandle;
-import io.leveret.node.broker.queue.UsedQueues;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.lang.ref.WeakReference;
@@ -45,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The queue limits how many dead letters are in flight. Owned by the queue's executor.
  */
-final class DeadLetterPublisher implements DeadLetterSink, Publisher {
+final class DeadLetterPublisher implements DeadLetterSink {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
     /** Delay before a refused dead letter is published again. It doubles with each attempt, up to the longest. */
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
@@ -60,15 +58,12 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
     private final QueueName queue;
     private final DeadLetterSource source;
     private final SerialExecutor executor;
-    private final long serial;
-    /** The dead letters in flight, by the number of their publish. */
-    private final Map<Long, InFlight> inFlight = new HashMap<>();
+    private final Confirms confirms;
     /** The targets of each dead letter that has not left its source for good. */
     private final Map<MessageId, List<QueueHandle>> receivers = new HashMap<>();
     /** For each target: dead letters that have left their source, and of which the target was not told yet. */
     private final Map<QueueHandle, RunSetBuilder> untold = new LinkedHashMap<>();
 
-    private final UsedQueues used = new UsedQueues();
     /**
      * Dead letters that found no queue, until this node has caught up with the cluster. Bounded like those in flight.
      */
@@ -84,33 +79,16 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
     private boolean isTellPlanned;
     private boolean isClosed;
     private boolean isAsked;
-    private long lastNumber;
 
     /** The services that the dead-letter publishers of all queues share. */
     record Services(VirtualHosts vhosts, Definitions definitions, PolicyMatchers policies, NodeClock clock) {}
 
-    DeadLetterPublisher(
-            Services services, QueueName queue, DeadLetterSource source, SerialExecutor executor, long serial) {
+    DeadLetterPublisher(Services services, QueueName queue, DeadLetterSource source, SerialExecutor executor) {
         this.services = services;
         this.queue = queue;
         this.source = source;
         this.executor = executor;
-        this.serial = serial;
-    }
-
-    @Override
-    public long channelSerial() {
-        return serial;
-    }
-
-    @Override
-    public SerialExecutor executor() {
-        return executor;
-    }
-
-    @Override
-    public DeadLetterSource deadLetterSource() {
-        return source;
+        this.confirms = new Confirms(executor, services.vhosts().nextSerial(), true, source);
     }
 
     @Override
@@ -141,10 +119,11 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
         }
         DeathHeaders.Dead dead = DeathHeaders.dead(
                 deadLetter.message, queue, deadLetter.why, to, services.clock().currentTimeMillis());
-        Routed route = route(vhost, dead.message());
+        PublishPath path = vhost.path(WayIn.DEAD_LETTER);
+        Routed route = route(path, dead.message());
         List<QueueHandle> queues = withoutCircles(dead, deadLetter.why, route.queues());
         if (!queues.isEmpty()) {
-            publish(deadLetter, route.message(), queues);
+            publish(path, deadLetter, route.message(), queues);
         } else if (route.queues().isEmpty() && !deadLetter.isSure) {
             unsure.add(deadLetter);
             if (!isAsking) {
@@ -181,9 +160,9 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
                 }));
     }
 
-    private Routed route(VirtualHost vhost, Message dead) {
+    private Routed route(PublishPath path, Message dead) {
         try {
-            return vhost.routeInside(dead);
+            return path.admit(dead);
         } catch (BrokerException e) {
             LOG.debug("a dead letter of {} has no exchange: {}", queue, e.getMessage());
             return new Routed(dead, List.of());
@@ -200,12 +179,7 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
                         .toList();
     }
 
-    private void publish(InFlight deadLetter, Message dead, List<QueueHandle> queues) {
-        long number = ++lastNumber;
-        deadLetter.unanswered = queues.size();
-        deadLetter.isRefused = false;
-        inFlight.put(number, deadLetter);
-        queues.forEach(used::add);
+    private void publish(PublishPath path, InFlight deadLetter, Message dead, List<QueueHandle> queues) {
         Message named = dead;
         if (deadLetter.id != null) {
             receivers.put(deadLetter.id, queues);
@@ -213,28 +187,16 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
         }
         boolean isResent = deadLetter.wasSent;
         deadLetter.wasSent = true;
-        for (QueueHandle each : queues) {
-            if (isResent) {
-                each.publishAgain(this, number, named);
-            } else {
-                each.publish(this, number, named);
-            }
-        }
+        confirms.publish(
+                path, new Routed(named, queues), isResent, refusing -> answered(deadLetter, !refusing.isEmpty()));
     }
 
-    @Override
-    public void answered(long number, boolean isConfirmed) {
-        InFlight deadLetter = inFlight.get(number);
-        if (deadLetter == null || isClosed) {
+    private void answered(InFlight deadLetter, boolean isRefused) {
+        if (isClosed) {
             return;
         }
-        deadLetter.isRefused |= !isConfirmed;
-        if (--deadLetter.unanswered > 0) {
-            return;
-        }
-        inFlight.remove(number);
         DeadLetterTarget to = target();
-        if (deadLetter.isRefused && deadLetter.id != null && to != null && to.isAtLeastOnce()) {
+        if (isRefused && deadLetter.id != null && to != null && to.isAtLeastOnce()) {
             hold(deadLetter);
         } else {
             done(deadLetter);
@@ -302,7 +264,7 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
 
     private void tell() {
         if (!isClosed) {
-            untold.forEach((handle, deadLetters) -> handle.deadLettersSettled(this, floor, deadLetters.build()));
+            untold.forEach((handle, deadLetters) -> handle.deadLettersSettled(confirms, floor, deadLetters.build()));
         }
         untold.clear();
         untoldCount = 0;
@@ -311,10 +273,9 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
     @Override
     public void close() {
         isClosed = true;
-        inFlight.clear();
         receivers.clear();
         untold.clear();
-        used.close(this);
+        confirms.close();
     }
 
     /** A dead letter that is not committed. */
@@ -323,9 +284,7 @@ final class DeadLetterPublisher implements DeadLetterSink, Publisher {
         private final Message message;
         private final QueueEvent.Reason why;
         private final Runnable committed;
-        private int unanswered;
         private int tries;
-        private boolean isRefused;
         private boolean wasSent;
         private boolean isSure;
 

@@ -5,10 +5,8 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.broker.queue.DeadLetterSink;
 import io.leveret.node.broker.queue.DeadLetterSource;
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Publishes the dead letters of the queues that this node leads to their dead-letter exchanges. Any thread; each sink
@@ -17,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class DeadLetterRouter {
 
     private final DeadLetterPublisher.Services services;
-    private final AtomicLong serials = PublisherKind.DEAD_LETTERS.serials();
 
     public DeadLetterRouter(VirtualHosts vhosts, Definitions definitions, NodeClock clock) {
         services = new DeadLetterPublisher.Services(vhosts, definitions, new PolicyMatchers(), clock);
@@ -28,6 +25,6 @@ public final class DeadLetterRouter {
      * executor.
      */
     public DeadLetterSink sinkOf(QueueName queue, DeadLetterSource source, SerialExecutor executor) {
-        return new DeadLetterPublisher(services, queue, source, executor, serials.getAndIncrement());
+        return new DeadLetterPublisher(services, queue, source, executor);
     }
 }

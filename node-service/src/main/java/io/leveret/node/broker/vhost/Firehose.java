@@ -7,45 +7,49 @@ import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
-import io.leveret.node.broker.queue.QueueHandle;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Copies all messages of a vhost that clients publish or get to the exchange {@code amq.rabbitmq.trace}, while tracing is
+ * Copies all messages of a vhost that are published or delivered to the exchange {@code amq.rabbitmq.trace}, while tracing is
  * on: with the routing key {@code publish.}exchange or {@code deliver.}queue, and headers that describe the message. Any
  * thread.
  */
 public final class Firehose {
     private static final String EXCHANGE = "amq.rabbitmq.trace";
 
+    private final String node;
     private final VhostName vhost;
     private final Definitions definitions;
     private final Consumer<Message> publisher;
 
     /** @param publisher gets the copies */
-    Firehose(VhostName vhost, Definitions definitions, Consumer<Message> publisher) {
+    Firehose(String node, VhostName vhost, Definitions definitions, Consumer<Message> publisher) {
+        this.node = node;
         this.vhost = vhost;
         this.definitions = definitions;
         this.publisher = publisher;
     }
 
-    /** The channel of a client. @param node the node that it is connected to */
-    public record Tap(String node, String connection, int channel, String user) {}
+    /** The channel of a client, or with channel 0 a request or a bridge. */
+    public record Tap(String connection, int channel, String user) {}
 
     /** Whether tracing is on. Cheap enough to ask for each message. */
     public boolean isOn() {
         return definitions.image().vhostSettings(vhost).isTraced();
     }
 
-    /** A client has published a message to these queues. */
-    public void published(Tap tap, Message message, List<QueueHandle> queues) {
+    /** A message was published. As in RabbitMQ, a reply address is listed as a queue. */
+    void published(Tap tap, Routed routed) {
+        Message message = routed.message();
         Map<String, Object> headers = headers(tap, message);
+        Stream<String> queues = routed.queues().stream().map(each -> each.name().value());
         headers.put(
                 "routed_queues",
-                queues.stream().map(each -> each.name().value()).toList());
+                Stream.concat(queues, routed.replies().stream().map(ReplyAddress::name))
+                        .toList());
         trace(message, "publish." + message.exchange(), headers);
     }
 
@@ -62,7 +66,7 @@ public final class Firehose {
         MessageProperties properties = MessageProperties.of(CopyHeaders.shown(message));
         headers.put("routing_keys", CopyHeaders.routingKeys(message.routingKey(), properties.headers()));
         headers.put("properties", properties.fields());
-        headers.put("node", tap.node);
+        headers.put("node", node);
         headers.put("vhost", vhost.value());
         headers.put("connection", tap.connection);
         headers.put("channel", tap.channel);

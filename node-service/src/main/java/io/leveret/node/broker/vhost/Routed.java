@@ -16,6 +16,11 @@ public record Routed(Message message, List<QueueHandle> queues, List<ReplyAddres
         this(message, queues, List.of());
     }
 
+    /** How many queues and channels get the message. Each answers once. */
+    public int receivers() {
+        return queues.size() + replies.size();
+    }
+
     /** Another message to the same targets. */
     public Routed with(Message other) {
         return new Routed(other, queues, replies);

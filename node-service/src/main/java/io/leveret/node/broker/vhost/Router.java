@@ -40,7 +40,7 @@ final class Router {
     /**
      * Finds the destinations of a message.
      *
-     * @param isFromOutside whether a client sent it; then internal exchanges refuse it
+     * @param isFromOutside whether internal exchanges refuse it
      */
     Routed route(Message message, boolean isFromOutside) {
         boolean hasCopies = CopyHeaders.mayBeIn(message.header());

@@ -10,4 +10,8 @@ import io.leveret.node.runtime.SerialExecutor;
  * @param timers runs delayed retries
  */
 public record VhostServices(
-        Definitions definitions, QueueDirectory queues, SerialExecutor timers, Randomness randomness) {}
+        Definitions definitions,
+        QueueDirectory queues,
+        SerialExecutor timers,
+        Randomness randomness,
+        PublishServices publishing) {}

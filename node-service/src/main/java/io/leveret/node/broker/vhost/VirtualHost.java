@@ -11,22 +11,23 @@ import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatchers;
-import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import java.util.Base64;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One vhost: it routes messages, and declares and deletes exchanges, queues and bindings. Any thread. The caller checks
- * permissions. Every other refusal is a {@link BrokerException}: {@link #route} throws it, and the stages of all other
- * methods fail with it. Stages complete on any thread, after this node has applied the change.
+ * One vhost: it declares and deletes exchanges, queues and bindings, and takes messages through a {@link PublishPath}.
+ * Any thread. The caller checks the permissions to declare. Every other refusal is a {@link BrokerException}, with which
+ * the stages fail. They complete on any thread, after this node has applied the change.
  *
  * <p>{@code owner} is the id of the client's connection, {@code <node name>/<boot>/<number>}, which may use the
  * exclusive queues that it declared. An empty owner is an administrator, or another caller without a connection.
@@ -57,8 +58,11 @@ public final class VirtualHost {
         this.declares = declares;
         this.router = new Router(name, services, routes);
         this.policies = new PolicyMatchers();
-        this.firehose =
-                new Firehose(name, services.definitions(), message -> notices.publish(this::routeInside, message));
+        this.firehose = new Firehose(
+                services.publishing().node(),
+                name,
+                services.definitions(),
+                message -> notices.publish(path(WayIn.NOTICE), message));
         this.exclusive = new ExclusiveQueues(services.definitions());
         DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
         this.queues = new QueueDeclarations(name, services, agreement, exclusive);
@@ -91,22 +95,24 @@ public final class VirtualHost {
         return firehose;
     }
 
-    /**
-     * Where the message goes; does not wait. Throws NOT_FOUND when the exchange is unknown to this node: the caller may
-     * wait for {@link #upToDate} once and try again.
-     */
-    public Routed route(Message message) {
-        return router.withCopy(router.route(message, true));
+    public ReplyRoutes replies() {
+        return services.publishing().replies();
     }
 
-    /** The same as {@link #route} for a message that is a copy itself: two clusters must not copy it to and fro. */
-    public Routed routeCopy(Message message) {
-        return router.route(message, true);
+    /** The path for messages that the broker or its operator publishes. */
+    public PublishPath path(WayIn way) {
+        return new PublishPath(way, name, router, firehose, services.publishing(), null);
     }
 
-    /** The same as {@link #route} for messages of the broker itself, which may go to internal exchanges. */
-    public Routed routeInside(Message message) {
-        return router.route(message, false);
+    /** The path for the messages of a user, which count in the totals of the node. */
+    public PublishPath path(WayIn way, UserRights rights, Supplier<Firehose.Tap> tap) {
+        return path(way, rights, tap, services.publishing().totals());
+    }
+
+    /** The path for a publisher that has its own counters. */
+    public PublishPath path(WayIn way, UserRights rights, Supplier<Firehose.Tap> tap, PublishServices.Counts counts) {
+        return new PublishPath(
+                way, name, router, firehose, services.publishing(), new PublishPath.Author(rights, tap, counts));
     }
 
     /**

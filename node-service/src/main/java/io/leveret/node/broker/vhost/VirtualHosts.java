@@ -5,18 +5,23 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PredeclaredExchanges;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.PublisherKind;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The vhosts of the cluster, as this node knows them. Any thread. */
 public final class VirtualHosts {
+    /** Far above the serials of clients. A leader takes two publishers with the same serial for one. */
+    private static final long FIRST_SERIAL = 1L << 61;
+
     private final VhostServices services;
     private final LongAdder declares = new LongAdder();
+    private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
     private final InternalPublisher notices;
     private final InternalPublisher events;
     private final RouteCache routes = new RouteCache();
@@ -24,8 +29,8 @@ public final class VirtualHosts {
 
     public VirtualHosts(VhostServices services) {
         this.services = services;
-        this.notices = new InternalPublisher(PublisherKind.TRACES, services.timers());
-        this.events = new InternalPublisher(PublisherKind.EVENTS, services.timers());
+        this.notices = new InternalPublisher(confirms(services.timers(), false));
+        this.events = new InternalPublisher(confirms(services.timers(), false));
         services.definitions().addListener(this::forgetDeleted);
     }
 
@@ -35,6 +40,16 @@ public final class VirtualHosts {
             known.keySet().removeIf(name -> image.vhost(name) == null);
         }
         delta.vhostsDeleted().forEach(known::remove);
+    }
+
+    /** A number for a publisher or an owner that is not a client, unique while the broker runs. */
+    public long nextSerial() {
+        return serials.getAndIncrement();
+    }
+
+    /** A new publisher. @param isContinuedByOthers see {@link Confirms#isContinuedByOthers} */
+    public Confirms confirms(SerialExecutor executor, boolean isContinuedByOthers) {
+        return new Confirms(executor, nextSerial(), isContinuedByOthers, null);
     }
 
     RouteCache routes() {
@@ -50,7 +65,7 @@ public final class VirtualHosts {
     public void publishEvent(Message event) {
         VirtualHost vhost = find(PredeclaredExchanges.EVENTS.vhost());
         if (vhost != null) {
-            events.publish(vhost::routeInside, event);
+            events.publish(vhost.path(WayIn.NOTICE), event);
         }
     }
 

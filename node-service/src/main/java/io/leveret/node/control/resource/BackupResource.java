@@ -6,10 +6,12 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
+import io.leveret.node.broker.vhost.PublishPath;
+import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.QueuePage;
@@ -23,7 +25,6 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -35,7 +36,6 @@ public final class BackupResource {
     private static final int WHOLE_BYTES_MAX = 32 << 20;
 
     private final Resources resources;
-    private final AtomicLong serials = PublisherKind.RESTORE.serials();
     private final PartialBody partial = new PartialBody();
 
     public BackupResource(Resources resources) {
@@ -153,7 +153,7 @@ public final class BackupResource {
         if (messages == null || messages.isEmpty()) {
             return List.of();
         }
-        refuseInAlarm(scope);
+        unblockedPath(queue.queue());
         if (messages.stream().allMatch(each -> each.part() == null)) {
             return messages.stream().map(each -> each.with(each.bytes())).toList();
         }
@@ -167,18 +167,17 @@ public final class BackupResource {
         return body == null ? List.of() : List.of(only.with(body));
     }
 
-    private static void refuseInAlarm(ControlScope scope) {
-        String blocked = scope.figures().blockedBy();
-        if (blocked != null) {
-            throw ControlRefusal.unavailable("publishers are blocked: " + blocked);
-        }
+    private PublishPath unblockedPath(QueueName queue) {
+        PublishPath path = resources.vhost(queue.vhost()).path(WayIn.RESTORE);
+        MessageResource.refuseIfBlocked(path);
+        return path;
     }
 
     /** Publishes the messages, under the limits of the queue. The leveretctl of release 0.3.0 restores in this way. */
     private Answer write(ControlRequest request) {
         QueueName name = placement(request).queue();
         ControlScope scope = resources.scope();
-        refuseInAlarm(scope);
+        PublishPath path = unblockedPath(name);
         List<Message> messages = request.required("messages").values().stream()
                 .map(each -> Json.convert(each, BackupMessage.class))
                 .map(each -> each.with(each.bytes()).message())
@@ -188,8 +187,11 @@ public final class BackupResource {
         if (queue == null) {
             throw gone();
         }
-        int refused = Await.result(
-                new RequestPublisher(scope.executor(), serials.getAndIncrement()).publishAgain(queue, messages));
+        List<Routed> admitted =
+                messages.stream().map(each -> path.admit(each, queue)).toList();
+        // As redelivered, because the cluster of the backup may have delivered any of them.
+        int refused =
+                Await.result(scope.vhosts().confirms(scope.executor(), false).publishAndClose(path, admitted, true));
         if (refused > 0) {
             throw ControlRefusal.badRequest(
                     "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");

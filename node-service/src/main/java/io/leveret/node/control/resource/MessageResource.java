@@ -3,25 +3,22 @@ package io.leveret.node.control.resource;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.FetchRequest;
 import io.leveret.model.control.PublishAnswer;
-import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.FetchedMessage;
 import io.leveret.node.broker.auth.UserRights;
-import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.message.MessageProperties;
-import io.leveret.node.broker.message.Property;
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.broker.vhost.Firehose;
+import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.WayIn;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
@@ -38,15 +35,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Publishes and gets single messages. The aliveness test does both. */
 public final class MessageResource {
     private static final String NOBODY = "";
     private static final String ALIVENESS_QUEUE = "aliveness-test";
-    private static final String IMPERSONATOR = "impersonator";
     private static final int COUNT_MAX = 10_000;
     /** A consumer gets the properties in one frame of at most 128 KiB, which has 20 further bytes. */
     private static final int HEADER_BYTES_MAX = (128 << 10) - 20;
@@ -59,7 +53,6 @@ public final class MessageResource {
 
     private final Resources resources;
     private final NodeClock clock;
-    private final AtomicLong serials = PublisherKind.HTTP.serials();
 
     public MessageResource(Resources resources, NodeClock clock) {
         this.resources = resources;
@@ -74,47 +67,24 @@ public final class MessageResource {
 
     private Answer publish(ControlRequest request) {
         ExchangeName exchange = ExchangeResource.name(request);
-        UserRights.RoutingKeys allowed = resources.rights(request).publish(exchange);
+        UserRights rights = resources.rights(request);
+        rights.publish(exchange); // before the body is parsed
         String routingKey = request.required("routing_key").asString("");
         if (!ShortString.fits(routingKey)) {
             throw ControlRefusal.badRequest("routing_key is longer than " + ShortString.BYTES_MAX + " bytes");
         }
-        allowed.check(routingKey);
         String payload = request.required("payload").asString("");
         request.required("properties");
         JsonNode body = request.json();
         byte[] header = JsonProperties.toBytes(body.path("properties"));
-        checkUser(request.user(), header);
-        String fault = Expiration.fault(MessageProperties.of(header));
-        if (fault != null) {
-            throw asTold(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, fault));
+        String tooLarge = PublishPath.sizeFault("size of the properties", header.length, HEADER_BYTES_MAX);
+        if (tooLarge != null) {
+            throw asTold(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, tooLarge));
         }
         byte[] bytes = bytes(payload, body.path("payload_encoding").asString("string"));
-        checkSize("message size", bytes.length, resources.scope().messageBytesMax());
-        checkSize("size of the properties", header.length, HEADER_BYTES_MAX);
         Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
-        return Answer.of(publish(request, resources.vhost(exchange.vhost()), message));
-    }
-
-    private static void checkSize(String what, int bytes, int bytesMax) {
-        if (bytes > bytesMax) {
-            throw asTold(new BrokerException(
-                    BrokerException.Kind.PRECONDITION_FAILED,
-                    what + " " + bytes + " is larger than configured max size " + bytesMax));
-        }
-    }
-
-    private void checkUser(@Nullable UserName user, byte[] header) {
-        String claimed = MessageProperties.of(header).text(Property.USER_ID);
-        if (user == null || claimed == null || claimed.equals(user.value())) {
-            return;
-        }
-        UserDefinition definition = resources.scope().store().image().user(user);
-        if (definition == null || !definition.tags().contains(IMPERSONATOR)) {
-            throw asTold(new BrokerException(
-                    BrokerException.Kind.PRECONDITION_FAILED,
-                    "user_id property set to '" + claimed + "' but authenticated user was '" + user + "'"));
-        }
+        VirtualHost vhost = resources.vhost(exchange.vhost());
+        return Answer.of(publish(vhost, vhost.path(WayIn.HTTP, rights, () -> tap(request)), message));
     }
 
     private static byte[] bytes(String payload, String encoding) {
@@ -128,38 +98,38 @@ public final class MessageResource {
         }
     }
 
-    private PublishAnswer publish(ControlRequest request, VirtualHost vhost, Message message) {
-        Routed routed;
+    private PublishAnswer publish(VirtualHost vhost, PublishPath path, Message message) {
+        Routed routed = admit(vhost, path, message, false);
+        refuseIfBlocked(path);
+        Confirms confirms =
+                resources.scope().vhosts().confirms(resources.scope().executor(), false);
+        int refused = Await.result(confirms.publishAndClose(path, List.of(routed), false));
+        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
+    }
+
+    /** A request cannot wait for the end of an alarm: it would hold a thread, and its body. */
+    static void refuseIfBlocked(PublishPath path) {
+        String blocked = path.blockedBy();
+        if (blocked != null) {
+            throw ControlRefusal.unavailable("publishers are blocked: " + blocked);
+        }
+    }
+
+    private static Firehose.Tap tap(ControlRequest request) {
+        return new Firehose.Tap("HTTP API", 0, request.author());
+    }
+
+    private static Routed admit(VirtualHost vhost, PublishPath path, Message message, boolean isUpToDate) {
         try {
-            routed = vhost.route(message);
+            return path.admit(message);
         } catch (BrokerException e) {
             if (e.kind() != BrokerException.Kind.NOT_FOUND) {
                 throw asTold(e);
+            } else if (isUpToDate) {
+                throw new ControlRefusal(404, "not_found", String.valueOf(e.getMessage()));
             }
             Await.result(vhost.upToDate());
-            routed = routeAgain(vhost, message);
-        }
-        if (vhost.firehose().isOn()) {
-            vhost.firehose().published(tap(request), routed.message(), routed.queues());
-        }
-        if (routed.queues().isEmpty()) {
-            return new PublishAnswer(false, null);
-        }
-        RequestPublisher publisher = new RequestPublisher(resources.scope().executor(), serials.getAndIncrement());
-        return new PublishAnswer(true, Await.result(publisher.publish(routed)));
-    }
-
-    private Firehose.Tap tap(ControlRequest request) {
-        return new Firehose.Tap(resources.scope().store().localNode().value(), "HTTP API", 0, request.author());
-    }
-
-    private static Routed routeAgain(VirtualHost vhost, Message message) {
-        try {
-            return vhost.route(message);
-        } catch (BrokerException e) {
-            throw e.kind() == BrokerException.Kind.NOT_FOUND
-                    ? new ControlRefusal(404, "not_found", String.valueOf(e.getMessage()))
-                    : asTold(e);
+            return admit(vhost, path, message, true);
         }
     }
 
@@ -269,17 +239,18 @@ public final class MessageResource {
         rights.declareQueue(queue, Map.of());
         rights.publish(new ExchangeName(name, "")).check(ALIVENESS_QUEUE);
         rights.readQueue(queue);
-        String blocked = resources.scope().figures().blockedBy();
+        VirtualHost vhost = resources.vhost(name);
+        PublishPath path = vhost.path(WayIn.HTTP, rights, () -> tap(request));
+        String blocked = path.blockedBy();
         if (blocked != null) {
             return new Answer(
                     503, Map.of("status", "failed", "reason", "publishers are blocked: " + blocked), Map.of());
         }
-        VirtualHost vhost = resources.vhost(name);
         Await.result(vhost.declareQueue(
                 new QueueDeclaration(ALIVENESS_QUEUE, false, false, false, false, Map.of()), NOBODY));
         byte[] body = "test_message".getBytes(StandardCharsets.UTF_8);
         PublishAnswer published =
-                publish(request, vhost, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
+                publish(vhost, path, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
         QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NOBODY));
         List<Fetch.Fetched> fetched =
                 Await.result(new Fetch(resources.scope().executor(), handle, 0, bytes -> true).take(1, Settlement.ACK));

@@ -14,6 +14,7 @@ import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UsageElsewhere;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -116,13 +117,14 @@ final class ClusterBroker implements AutoCloseable {
             replicas.recover();
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
+            ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), randomness);
             server = opened(new AmqpServer(
                     AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "golden", "1", name + "/1"),
                     new BrokerServices(
-                            new VirtualHosts(new VhostServices(store, queues, loops.next(), randomness)),
+                            new VirtualHosts(new VhostServices(
+                                    store, queues, loops.next(), randomness, TestPublishing.with(replies))),
                             new Authenticator(store, Runnable::run, Set.of(), clock::nanoTime),
                             new Permissions(store),
-                            ClusterReplies.register(queues, transport, loops.next(), randomness),
                             UsageElsewhere.NOWHERE,
                             null,
                             () -> false),

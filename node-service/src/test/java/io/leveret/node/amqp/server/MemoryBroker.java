@@ -13,7 +13,7 @@ import io.leveret.node.broker.auth.UsageElsewhere;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
-import io.leveret.node.broker.vhost.LocalReplies;
+import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.EventLoops;
@@ -63,8 +63,8 @@ final class MemoryBroker implements AutoCloseable {
         loops = new EventLoops(loopCount, faults);
         definitions.addListener((delta, image) -> apply(delta));
         define();
-        VirtualHosts vhosts =
-                new VirtualHosts(new VhostServices(definitions, queues::get, loops.next(), new SecureRandomness()));
+        VirtualHosts vhosts = new VirtualHosts(new VhostServices(
+                definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
         authenticator = new Authenticator(definitions, hashing, Set.of(), System::nanoTime);
         server = new AmqpServer(
                 settings.apply(AmqpServerConfig.of(
@@ -76,7 +76,6 @@ final class MemoryBroker implements AutoCloseable {
                         vhosts,
                         authenticator,
                         new Permissions(definitions),
-                        new LocalReplies(new SecureRandomness(), () -> 1),
                         UsageElsewhere.NOWHERE,
                         null,
                         this::askDisk),

@@ -65,14 +65,7 @@ class StaticShovelTest {
         metadata.apply(new ClusterCommand.NodeUp(store.localNode(), 1, store.storeId(), NodeRole.BROKER, Set.of()));
         Bridges bridges = new Bridges(
                 new Bridges.Dependencies(
-                        store,
-                        null,
-                        null,
-                        () -> false,
-                        Integer.MAX_VALUE,
-                        loops.next(),
-                        new SystemClock(),
-                        new SecureRandomness()),
+                        store, null, null, Integer.MAX_VALUE, loops.next(), new SystemClock(), new SecureRandomness()),
                 List.of(new StaticShovels(ShovelFile.read(file))));
         nodes.put(node, bridges);
         bridges.start();

@@ -61,7 +61,7 @@ class AccessTest {
 
     @Test
     void onlyTheRightPasswordIsAccepted() {
-        assertThat(logIn("ro", "ro", HERE)).isEqualTo(new Login(RO, Set.of("administrator")));
+        assertThat(logIn("ro", "ro", HERE)).isEqualTo(new Login(RO));
         assertThat(logIn("ro", "RO", HERE)).isNull();
         assertThat(logIn("ro", "", HERE)).isNull();
         assertThat(logIn("nosuch", "x", HERE)).isNull();

@@ -68,7 +68,8 @@ class DeadLetterRouterTest {
                 return 0;
             }
         };
-        vhosts = new VirtualHosts(new VhostServices(definitions, this::find, new ManualExecutor(timers), none));
+        vhosts = new VirtualHosts(
+                new VhostServices(definitions, this::find, new ManualExecutor(timers), none, TestPublishing.alone()));
         router = new DeadLetterRouter(vhosts, definitions, CLOCK);
         declare("target", Map.of());
     }
@@ -116,7 +117,8 @@ class DeadLetterRouterTest {
         definitions.agree(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
         declare("s", Map.of("x-dead-letter-exchange", ""));
         Message stored = vhosts.find(ROOT)
-                .route(message("s", Map.of("BCC", List.of("target")), null))
+                .path(WayIn.MOVE)
+                .admit(message("s", Map.of("BCC", List.of("target")), null))
                 .message();
         die(sink("s"), stored, Reason.EXPIRED);
         assertThat(death(last(), 0)).containsEntry("routing-keys", List.of("s"));

@@ -3,7 +3,6 @@ package io.leveret.node.broker.vhost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.broker.queue.PublisherKind;
 import io.leveret.node.broker.queue.UsedQueues;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,7 @@ class UsedQueuesTest {
             queue.isDeleted = true;
         }
 
-        used.close(new InternalPublisher(PublisherKind.EVENTS, new ManualExecutor(new ArrayList<>())));
+        used.close(new Confirms(new ManualExecutor(new ArrayList<>()), 1, false, null));
 
         assertThat(lasting.closedPublishers).isOne();
         assertThat(brief).filteredOn(each -> each.closedPublishers > 0).hasSizeLessThan(20);

@@ -8,6 +8,8 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.message.Message;
@@ -54,7 +56,8 @@ abstract class VhostFixture {
                 return random.nextLong();
             }
         };
-        vhosts = new VirtualHosts(new VhostServices(definitions, this::find, executor, randomness));
+        vhosts = new VirtualHosts(
+                new VhostServices(definitions, this::find, executor, randomness, TestPublishing.alone()));
         vhost = vhosts.find(ROOT);
     }
 
@@ -113,8 +116,14 @@ abstract class VhostFixture {
         return new Message(exchange, key, header, new byte[] {1}, false);
     }
 
+    Routed admit(WayIn way, Message message) {
+        UserRights operator = new UserRights(new Permissions(definitions), null);
+        return vhost.path(way, operator, () -> new Firehose.Tap("test", 1, "guest"))
+                .admit(message);
+    }
+
     List<String> routed(String exchange, String key, Object... headers) {
-        return vhost.route(message(exchange, key, headers)).queues().stream()
+        return admit(WayIn.CLIENT, message(exchange, key, headers)).queues().stream()
                 .map(handle -> handle.name().value())
                 .sorted()
                 .toList();

@@ -55,8 +55,8 @@ class VirtualHostTest extends VhostFixture {
 
         assertThat(routed("", "nosuch")).isEmpty();
         assertThat(routed("", "passing")).containsExactly("passing");
-        assertThat(vhost.routeCopy(message("", "a")).queues()).hasSize(1);
-        assertThat(vhost.routeInside(message("", "a")).queues()).hasSize(1);
+        assertThat(admit(WayIn.STANDBY, message("", "a")).queues()).hasSize(1);
+        assertThat(admit(WayIn.DEAD_LETTER, message("", "a")).queues()).hasSize(1);
     }
 
     @Test
@@ -74,7 +74,7 @@ class VirtualHostTest extends VhostFixture {
                     "",
                     Map.of())));
             assertThat(routed("amq.fanout", "")).isEmpty();
-            assertThat(vhost.routeInside(message("", each)).queues()).isEmpty();
+            assertThat(admit(WayIn.DEAD_LETTER, message("", each)).queues()).isEmpty();
         }
         assertThat(routed("later", "k", "x-delay", 5)).contains("amq.delayed.later");
     }
@@ -124,7 +124,7 @@ class VirtualHostTest extends VhostFixture {
     @Test
     void ccAndBccNameFurtherRoutingKeysAndBccIsRemovedWhileOlderNodesMayDeliver() {
         declare("a", "b", "c");
-        Routed routed = vhost.route(message("", "a", "CC", List.of("b"), "BCC", List.of("c", "a")));
+        Routed routed = admit(WayIn.CLIENT, message("", "a", "CC", List.of("b"), "BCC", List.of("c", "a")));
         assertThat(routed.queues()).hasSize(3);
         assertThat(MessageProperties.of(routed.message()).headers()).containsOnlyKeys("CC");
         now(vhost.bindQueue("b", "amq.direct", "2", Map.of(), ME));
@@ -142,7 +142,7 @@ class VirtualHostTest extends VhostFixture {
         String before = "0161" + "42ff" + "0162" + "5300000002c328";
         String after = "0163" + "69ffffffff" + "0164" + "7405";
         byte[] header = HexFormat.of().parseHex("200000000027" + before + blind + after);
-        Routed routed = vhost.route(new Message("", "a", header, new byte[0], false));
+        Routed routed = admit(WayIn.CLIENT, new Message("", "a", header, new byte[0], false));
         assertThat(routed.queues()).hasSize(2);
         assertThat(HexFormat.of().formatHex(routed.message().header())).isEqualTo("200000000018" + before + after);
     }
@@ -156,7 +156,7 @@ class VirtualHostTest extends VhostFixture {
                         BrokerException.class,
                         refusal -> assertThat(refusal.kind()).isEqualTo(Kind.ACCESS_REFUSED))
                 .hasMessage("cannot publish to internal exchange 'xint' in vhost '/'");
-        assertThat(vhost.routeInside(message("xint", "k")).queues()).isEmpty();
+        assertThat(admit(WayIn.DEAD_LETTER, message("xint", "k")).queues()).isEmpty();
     }
 
     @Test
@@ -182,8 +182,8 @@ class VirtualHostTest extends VhostFixture {
         declare("a", "b");
         now(vhost.bindQueue("a", "amq.fanout", "", Map.of(), ME));
         now(vhost.bindQueue("b", "amq.fanout", "", Map.of(), ME));
-        assertThat(vhost.route(message("amq.fanout", "")).queues()).hasSize(2);
-        assertThat(vhost.route(message("", "nosuch")).queues()).isEmpty();
+        assertThat(admit(WayIn.CLIENT, message("amq.fanout", "")).queues()).hasSize(2);
+        assertThat(admit(WayIn.CLIENT, message("", "nosuch")).queues()).isEmpty();
     }
 
     @Test
@@ -194,7 +194,8 @@ class VirtualHostTest extends VhostFixture {
         }
 
         for (int i = 0; i < 2_000; i++) {
-            assertThat(vhost.route(message("amq.topic", "k" + i)).queues()).hasSize(200);
+            assertThat(admit(WayIn.CLIENT, message("amq.topic", "k" + i)).queues())
+                    .hasSize(200);
             assertThat(vhosts.routes().bytes()).isLessThanOrEqualTo(RouteCache.BYTES_MAX);
         }
     }

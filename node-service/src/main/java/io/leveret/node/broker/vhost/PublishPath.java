@@ -1,0 +1,183 @@
+package io.leveret.node.broker.vhost;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.VhostName;
+import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.message.Expiration;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.message.Property;
+import io.leveret.node.broker.queue.Publisher;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.vhost.WayIn.Rule;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The path of one publisher's messages into a vhost. It applies the rules that its {@link WayIn} has, in three steps:
+ * {@link #blockedBy}, {@link #admit} and {@link #send}. Between them the publisher may wait, as a transaction does. One
+ * thread admits, and nothing here blocks.
+ */
+public final class PublishPath {
+    private final WayIn way;
+    private final VhostName vhost;
+    private final Router router;
+    private final Firehose firehose;
+    private final PublishServices services;
+    private final @Nullable Author author;
+    private final @Nullable String onlyUserId;
+
+    /** The exchange for which the write permission was checked in this batch. */
+    private @Nullable String allowedExchange;
+
+    private UserRights.RoutingKeys allowedKeys = key -> {};
+
+    /** Who publishes, unless it is the broker itself. */
+    record Author(UserRights rights, Supplier<Firehose.Tap> tap, PublishServices.Counts counts) {}
+
+    /** Gives each copy of a message the number under which it is answered. */
+    @FunctionalInterface
+    public interface Numbering {
+        /** @param queue null for a direct reply */
+        long numberFor(@Nullable QueueHandle queue, Message message);
+    }
+
+    PublishPath(
+            WayIn way,
+            VhostName vhost,
+            Router router,
+            Firehose firehose,
+            PublishServices services,
+            @Nullable Author author) {
+        this.way = way;
+        this.vhost = vhost;
+        this.router = router;
+        this.firehose = firehose;
+        this.services = services;
+        this.author = author;
+        this.onlyUserId = way.has(Rule.USER_ID) ? requireNonNull(author).rights.onlyUserId() : null;
+    }
+
+    /** Why the publisher must wait; null if it need not. Any thread. */
+    public @Nullable String blockedBy() {
+        return way.has(Rule.ALARMS) ? services.blockedBy().apply(vhost) : null;
+    }
+
+    /**
+     * Checks a message and finds where it goes. Throws {@link io.leveret.node.broker.auth.AccessRefusedException} or
+     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#upToDate} and try again.
+     */
+    public Routed admit(Message message) {
+        endBatch();
+        checkSize(message);
+        return admitInBatch(message, false);
+    }
+
+    /** As {@link #admit}, for a message that passes no exchange. It takes the permissions for the default exchange. */
+    public Routed admit(Message message, QueueHandle queue) {
+        endBatch();
+        checkSize(message);
+        checkRights("", queue.name().value());
+        checkProperties(message);
+        return new Routed(message, List.of(queue));
+    }
+
+    /**
+     * As {@link #admit}, for a protocol that has asked {@link #sizeFault} before it read the body. The permission for an
+     * exchange holds until {@link #endBatch}.
+     *
+     * @param isPlain the caller knows that the message has no user_id and no expiration, which saves decoding it
+     */
+    public Routed admitInBatch(Message message, boolean isPlain) {
+        checkRights(message.exchange(), message.routingKey());
+        Routed routed = router.route(message, way.has(Rule.INTERNAL_EXCHANGES));
+        if (!isPlain) {
+            checkProperties(message);
+        }
+        if (!way.has(Rule.REPLIES) && !routed.replies().isEmpty()) {
+            routed = new Routed(routed.message(), routed.queues());
+        }
+        return way.has(Rule.STANDBY_COPY) ? router.withCopy(routed) : routed;
+    }
+
+    public boolean isInBatch() {
+        return allowedExchange != null;
+    }
+
+    public void endBatch() {
+        allowedExchange = null;
+    }
+
+    private void checkRights(String exchange, String routingKey) {
+        if (way.has(Rule.RIGHTS)) {
+            if (!exchange.equals(allowedExchange)) {
+                allowedKeys = requireNonNull(author).rights.publish(new ExchangeName(vhost, exchange));
+                allowedExchange = exchange;
+            }
+            allowedKeys.check(routingKey);
+        }
+    }
+
+    private void checkSize(Message message) {
+        if (way.has(Rule.SIZE)) {
+            refuse(sizeFault("message size", message.body().length, services.messageBytesMax()));
+        }
+    }
+
+    /** Why so many bytes, unsigned, are too many; null if they are not. */
+    public static @Nullable String sizeFault(String what, long bytes, int bytesMax) {
+        return bytes >= 0 && bytes <= bytesMax
+                ? null
+                : what + " " + Long.toUnsignedString(bytes) + " is larger than configured max size " + bytesMax;
+    }
+
+    private void checkProperties(Message message) {
+        if (onlyUserId == null && !way.has(Rule.EXPIRATION)) {
+            return;
+        }
+        MessageProperties properties = MessageProperties.of(message);
+        String claimed = properties.text(Property.USER_ID);
+        if (onlyUserId != null && claimed != null && !claimed.equals(onlyUserId)) {
+            refuse("user_id property set to '" + claimed + "' but authenticated user was '" + onlyUserId + "'");
+        }
+        refuse(way.has(Rule.EXPIRATION) ? Expiration.fault(properties) : null);
+    }
+
+    private static void refuse(@Nullable String fault) {
+        if (fault != null) {
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, fault);
+        }
+    }
+
+    /**
+     * Traces and counts a message, and passes it on. Called on the publisher's executor, also for an unroutable message.
+     * {@link Routed#receivers} answers follow, now or later.
+     *
+     * @param isRepeated see {@link QueueHandle#publishAgain}
+     */
+    public void send(Publisher publisher, Numbering numbers, Routed routed, boolean isRepeated) {
+        Message message = routed.message();
+        List<QueueHandle> queues = routed.queues();
+        if (way.has(Rule.STATISTICS)) {
+            requireNonNull(author).counts.published(vhost, message.exchange(), queues.size());
+        }
+        if (way.has(Rule.TRACING) && firehose.isOn()) {
+            firehose.published(requireNonNull(author).tap.get(), routed);
+        }
+        for (int i = 0; i < queues.size(); i++) {
+            QueueHandle queue = queues.get(i);
+            if (isRepeated) {
+                queue.publishAgain(publisher, numbers.numberFor(queue, message), message);
+            } else {
+                queue.publish(publisher, numbers.numberFor(queue, message), message);
+            }
+        }
+        List<ReplyAddress> replies = routed.replies();
+        for (int i = 0; i < replies.size(); i++) {
+            services.replies().deliver(publisher, numbers.numberFor(null, message), replies.get(i), message);
+        }
+    }
+}

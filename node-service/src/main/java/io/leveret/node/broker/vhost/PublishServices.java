@@ -1,0 +1,25 @@
+package io.leveret.node.broker.vhost;
+
+import io.leveret.model.VhostName;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What publishing needs of the node.
+ *
+ * @param node its name in traces
+ * @param blockedBy why the publishers of a vhost are blocked; null while they are not
+ * @param totals counts for the publishers that have no counters of their own. Any thread
+ */
+public record PublishServices(
+        String node,
+        int messageBytesMax,
+        ReplyRoutes replies,
+        Function<VhostName, @Nullable String> blockedBy,
+        Counts totals) {
+    /** Counts publishes. */
+    @FunctionalInterface
+    public interface Counts {
+        void published(VhostName vhost, String exchange, int queues);
+    }
+}
