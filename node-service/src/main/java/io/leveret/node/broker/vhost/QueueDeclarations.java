@@ -205,14 +205,7 @@ final class QueueDeclarations {
                 .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
-    /** The definitions show a new queue a moment before the directory has it. Catching up waits for both. */
     private CompletionStage<QueueHandle> handle(QueueName name) {
-        boolean isComing = services.definitions().image().queue(name) != null
-                && services.queues().find(name) == null;
-        return isComing ? upToDate().thenCompose(image -> found(name)) : found(name);
-    }
-
-    private CompletionStage<QueueHandle> found(QueueName name) {
         QueueHandle handle = services.queues().find(name);
         return handle == null ? noQueue(name) : CompletableFuture.completedFuture(handle);
     }
@@ -268,16 +261,17 @@ final class QueueDeclarations {
 
     CompletionStage<QueueHandle> open(QueueName name, String owner) {
         return known(name).thenCompose(image -> {
-            if (image.queue(name) != null && isLocked(image, name, owner)) {
-                return locked(name);
+            if (image.queue(name) == null) {
+                return noQueue(name);
             }
-            return handle(name);
+            return isLocked(image, name, owner) ? locked(name) : handle(name);
         });
     }
 
     @Nullable
     QueueHandle find(QueueName name, String owner) {
-        return isLocked(services.definitions().image(), name, owner)
+        DefinitionsImage image = services.definitions().image();
+        return image.queue(name) == null || isLocked(image, name, owner)
                 ? null
                 : services.queues().find(name);
     }
@@ -325,13 +319,11 @@ final class QueueDeclarations {
     /** The image, caught up with the cluster once if it lacks the queue. */
     private CompletionStage<DefinitionsImage> known(QueueName name) {
         DefinitionsImage image = services.definitions().image();
-        return image.queue(name) != null ? CompletableFuture.completedFuture(image) : upToDate();
-    }
-
-    private CompletionStage<DefinitionsImage> upToDate() {
-        return services.definitions()
-                .upToDate()
-                .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+        return image.queue(name) != null
+                ? CompletableFuture.completedFuture(image)
+                : services.definitions()
+                        .upToDate()
+                        .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
     }
 
     private static boolean isNotFound(Throwable fault) {

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the handle of a declared queue, wherever it is led. Any thread; does not wait. */
 public interface QueueDirectory {
-    /** Null when this node's metadata has no such queue. The same handle for the same incarnation of a queue. */
+    /**
+     * Every queue of this node's metadata has a handle, the same one for each incarnation. The handle comes a moment before
+     * the definition, and goes a moment after it. Null for other names.
+     */
     @Nullable
     QueueHandle find(QueueName name);
 

@@ -26,6 +26,9 @@ public interface MetadataStore extends Definitions {
     @SuppressWarnings("overloads") // the two listeners take different records, so no lambda fits both
     void addListener(MetadataListener listener);
 
+    /** Adds a listener that runs before {@link #cluster} shows a command, for what must exist as soon as it does. */
+    void addEarlyListener(MetadataListener listener);
+
     /** Adds a listener that hears when this node loses or regains a majority. */
     void addMajorityListener(MajorityListener listener);
 

@@ -64,6 +64,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         transport.register(PeerServiceId.QUEUE_CLIENTS, service);
         transport.listen(service);
         dependencies.replicas().answerThrough(this::toOrigin);
+        store.addEarlyListener(this::addNew);
         store.addListener(this::changed);
         ClusterImage image = store.cluster();
         reload(image);
@@ -110,13 +111,28 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         return replica != null && replica.isLeading();
     }
 
+    /** A new queue gets its handle before the image shows it. A deleted one loses it afterwards. */
+    private void addNew(ClusterDelta delta, ClusterImage image) {
+        if (delta.isReload() || !delta.nodes().isEmpty()) {
+            context.numbers(NodeNumbers.of(image));
+        }
+        if (delta.isReload()) {
+            image.placements().values().forEach(each -> addIfNew(each, image));
+        } else {
+            delta.placements().forEach(each -> addIfNew(each.after(), image));
+        }
+    }
+
+    private void addIfNew(@Nullable QueuePlacement placement, ClusterImage image) {
+        if (placement != null && !byIncarnation.containsKey(placement.incarnation())) {
+            put(placement, image);
+        }
+    }
+
     private void changed(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()) {
             reload(image);
             return;
-        }
-        if (!delta.nodes().isEmpty()) {
-            context.numbers(NodeNumbers.of(image));
         }
         for (ClusterDelta.PlacementChange change : delta.placements()) {
             QueuePlacement after = change.after();

@@ -65,6 +65,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** Written by the applying thread. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
+    private final List<MetadataListener> earlyListeners = new CopyOnWriteArrayList<>();
     private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
 
     private final CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
@@ -278,9 +279,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             }
             boolean hasChanged =
                     !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
-            image = next;
             if (hasChanged) {
-                listeners.forEach(each -> each.changed(delta, next));
+                show(delta, next);
+            } else {
+                image = next;
             }
             String author = before.equals(next.definitions()) ? null : proposer.author(op);
             if (author != null) {
@@ -291,6 +293,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             return () -> proposer.applied(op, outcome);
         }
 
+        private void show(ClusterDelta delta, ClusterImage next) {
+            earlyListeners.forEach(each -> each.changed(delta, next));
+            image = next;
+            listeners.forEach(each -> each.changed(delta, next));
+        }
+
         @Override
         public void reached(LogPoint entry) {
             commits.applied(entry);
@@ -298,8 +306,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
         @Override
         public void reloaded(LogPoint at, ClusterImage next) {
-            image = next;
-            listeners.forEach(each -> each.changed(ClusterDelta.RELOAD, next));
+            show(ClusterDelta.RELOAD, next);
             commits.applied(at);
             // The first image is loaded while this store is constructed.
             if (worker != null) {
@@ -408,6 +415,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     @Override
     public void addListener(MetadataListener listener) {
         listeners.add(new ContainedListener(listener));
+    }
+
+    @Override
+    public void addEarlyListener(MetadataListener listener) {
+        earlyListeners.add(new ContainedListener(listener));
     }
 
     @Override

@@ -29,11 +29,12 @@ class ConcurrentDeclarationTest {
                 QueueDeclaration queue = new QueueDeclaration("q" + i, false, false, false, false, Map.of());
                 QueueName name = QueueName.of("/", queue.name());
                 var first = vhost.declareQueue(queue, "").toCompletableFuture();
-                // Spins, because the gap between the definition and the running queue is microseconds long.
+                // Spins, because a gap between the definition and the handle would be microseconds long.
                 while (node.scope().store().image().queue(name) == null && !first.isDone()) {
                     Thread.onSpinWait();
                 }
 
+                assertThat(node.scope().queues().find(name)).isNotNull();
                 CompletionStage<DeclaredQueue> second =
                         i % 2 == 0 ? vhost.declareQueue(queue, "") : vhost.inspectQueue(queue.name(), "");
 

@@ -60,6 +60,7 @@ public final class SharedMetadata {
         private final NodeName name;
         private final long boot;
         private final UUID storeId;
+        private final List<MetadataListener> earlyListeners = new CopyOnWriteArrayList<>();
         private final List<MetadataListener> listeners = new CopyOnWriteArrayList<>();
         private final List<DefinitionsListener> definitionsListeners = new CopyOnWriteArrayList<>();
         private final List<MajorityListener> majorityListeners = new CopyOnWriteArrayList<>();
@@ -112,6 +113,7 @@ public final class SharedMetadata {
         private void hear(Entry entry) {
             if (!isClosed && !isCutOff) {
                 applying.execute(() -> {
+                    earlyListeners.forEach(each -> each.changed(entry.delta(), entry.image()));
                     applied = entry.image();
                     listeners.forEach(each -> each.changed(entry.delta(), entry.image()));
                     definitionsListeners.forEach(each -> each.changed(
@@ -138,6 +140,11 @@ public final class SharedMetadata {
         @Override
         public CompletionStage<ClusterImage> clusterUpToDate() {
             return CompletableFuture.supplyAsync(this::cluster, applying);
+        }
+
+        @Override
+        public void addEarlyListener(MetadataListener listener) {
+            earlyListeners.add(listener);
         }
 
         @Override

@@ -100,6 +100,11 @@ final class InMemoryStore implements MetadataStore {
     }
 
     @Override
+    public void addEarlyListener(MetadataListener listener) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void addListener(MetadataListener listener) {
         listeners.add(listener);
     }

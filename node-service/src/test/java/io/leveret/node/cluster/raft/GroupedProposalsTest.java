@@ -23,12 +23,19 @@ class GroupedProposalsTest extends MetadataStores {
         RatisMetadataStore first = stores.get(NAMES.get(0));
         List<Long> indexes = new CopyOnWriteArrayList<>();
         first.addListener((MetadataListener) (delta, image) -> indexes.add(image.index()));
+        List<Long> notYetShown = new CopyOnWriteArrayList<>();
+        first.addEarlyListener((delta, image) -> {
+            if (first.cluster().index() < image.index()) {
+                notYetShown.add(image.index());
+            }
+        });
         for (CompletionStage<Outcome> each : IntStream.range(0, COMMANDS)
                 .mapToObj(i -> first.submit(vhost("v" + i)))
                 .toList()) {
             assertThat(get(each)).isEqualTo(Outcome.CREATED);
         }
         assertThat(indexes).hasSize(COMMANDS).doesNotHaveDuplicates().isSorted();
+        assertThat(notYetShown).containsAll(indexes);
         assertThat(first.applied().index()).as("entries").isLessThan(COMMANDS);
         for (RatisMetadataStore each : stores.values()) {
             get(each.reach(first.applied()));
