@@ -1,6 +1,7 @@
 package io.leveret.node.prometheus;
 
 import io.leveret.model.server.AnyHostName;
+import io.leveret.node.runtime.ListenException;
 import io.leveret.node.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +17,6 @@ import org.springframework.boot.web.server.Compression;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerException;
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The HTTP servers for metrics. They ask for no password, so they share no thread and no socket with the control API.
@@ -55,12 +55,9 @@ public final class MetricsServer implements AutoCloseable {
                 server.start();
             } catch (WebServerException | IllegalStateException | UncheckedIOException e) {
                 close();
-                // Without the cause, because a node that cannot start prints the innermost message.
-                throw new IllegalStateException(
-                        "metrics cannot be served on port " + each.address().getPort() + ": "
-                                + NestedExceptionUtils.getMostSpecificCause(e).getMessage() + ". Set "
-                                + (each.tls() == null ? "LEVERET_METRICS_PORT" : "LEVERET_METRICS_TLS_PORT")
-                                + " to another port, or to none");
+                String setting = each.tls() == null ? "LEVERET_METRICS_PORT" : "LEVERET_METRICS_TLS_PORT";
+                throw new ListenException(
+                        "metrics", each.address(), e, "Set " + setting + " to another port, or to none");
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.model.Causes;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.ListenException;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.tls.TlsProtocols;
 import io.netty.bootstrap.ServerBootstrap;
@@ -142,9 +142,7 @@ public final class AmqpServer implements AutoCloseable {
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
         if (!binding.isSuccess()) {
             closeListeners();
-            // Without the cause, because a node that cannot start prints the innermost message.
-            throw new IllegalStateException(
-                    "cannot listen on AMQP port " + address.getPort() + ": " + Causes.describe(binding.cause()));
+            throw new ListenException("AMQP", address, binding.cause());
         }
         Channel bound = binding.channel();
         listeners.add(bound);

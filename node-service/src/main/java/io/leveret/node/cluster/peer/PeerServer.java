@@ -1,15 +1,13 @@
 package io.leveret.node.cluster.peer;
 
-import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.ListenException;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +45,7 @@ final class PeerServer {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new UncheckedIOException(new IOException(
-                    "cannot listen on inter-node port " + address + ": " + Causes.describe(bound.cause())));
+            throw new ListenException("inter-node", address, bound.cause());
         }
         listening = bound.channel();
         return ((InetSocketAddress) listening.localAddress()).getPort();

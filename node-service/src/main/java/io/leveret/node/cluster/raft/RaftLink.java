@@ -1,8 +1,8 @@
 package io.leveret.node.cluster.raft;
 
-import io.leveret.model.Causes;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.ListenException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -178,7 +178,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(address);
         } catch (IOException e) {
-            throw new IllegalStateException("cannot listen on Raft port " + address + ": " + Causes.describe(e));
+            throw new ListenException("Raft", address, e);
         }
     }
 

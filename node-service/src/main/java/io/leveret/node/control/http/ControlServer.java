@@ -1,7 +1,7 @@
 package io.leveret.node.control.http;
 
-import io.leveret.model.Causes;
 import io.leveret.model.server.AnyHostName;
+import io.leveret.node.runtime.ListenException;
 import jakarta.servlet.http.HttpServlet;
 import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
@@ -10,7 +10,6 @@ import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerException;
-import org.springframework.core.NestedExceptionUtils;
 
 /** The HTTP server on the control port: the control API, and the probes for balancers and orchestrators. */
 public final class ControlServer implements AutoCloseable {
@@ -24,7 +23,7 @@ public final class ControlServer implements AutoCloseable {
      *
      * @param api see {@code ControlApi.servlet}
      * @param isReady whether clients can be served; any thread
-     * @throws IllegalStateException when the port is taken
+     * @throws ListenException when the port is taken
      */
     public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier isReady) {
         if (address.isUnresolved()) {
@@ -48,9 +47,7 @@ public final class ControlServer implements AutoCloseable {
         try {
             server.start();
         } catch (WebServerException e) {
-            // Without the cause, because a node that cannot start prints the innermost message.
-            throw new IllegalStateException("cannot listen on control port " + factory.getPort() + ": "
-                    + Causes.describe(NestedExceptionUtils.getMostSpecificCause(e)));
+            throw new ListenException("control", address, e);
         }
     }
 

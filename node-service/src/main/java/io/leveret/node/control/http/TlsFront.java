@@ -1,8 +1,8 @@
 package io.leveret.node.control.http;
 
-import io.leveret.model.Causes;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.ListenException;
 import io.leveret.node.tls.TlsMaterial;
 import io.leveret.node.tls.TlsProtocols;
 import io.netty.bootstrap.Bootstrap;
@@ -61,8 +61,7 @@ public final class TlsFront implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             loop.close();
-            throw new IllegalStateException(
-                    "cannot listen on control port " + address + ": " + Causes.describe(bound.cause()));
+            throw new ListenException("control", address, bound.cause());
         }
     }
 

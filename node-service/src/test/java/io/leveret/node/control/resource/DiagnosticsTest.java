@@ -84,7 +84,9 @@ class DiagnosticsTest {
             assertThat(ask("GET", "/node/listeners")).contains("clustering").doesNotContain("amqp");
             try (ServerSocket taken = new ServerSocket(CLIENTS.getPort())) {
                 assertThat(ask("POST", "/node/listeners/resume"))
-                        .contains("cannot listen on AMQP port " + taken.getLocalPort());
+                        .contains(
+                                "cannot listen on AMQP port " + taken.getLocalPort(),
+                                "Check that no other process uses");
             }
             assertThat(isReady()).isFalse();
         } finally {
