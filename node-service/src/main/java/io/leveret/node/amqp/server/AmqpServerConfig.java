@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Settings of the AMQP listeners.
  *
  * @param addresses where to listen without TLS; port 0 takes a free one
- * @param clusterName shown in the server properties
+ * @param clusterName shown in the server properties while the cluster has no name
  * @param version of the product
  * @param ownerPrefix prefix of the ids of connections; it differs for each start of each node, so that the ids are
  *     unique

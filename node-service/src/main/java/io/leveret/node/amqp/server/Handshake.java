@@ -105,7 +105,7 @@ final class Handshake {
         host.send(new ConnectionMethod.Start(
                 0,
                 9,
-                ServerProperties.of(config),
+                ServerProperties.of(config, services.vhosts().clusterName(config.clusterName())),
                 mechanisms.getBytes(StandardCharsets.US_ASCII),
                 "en_US".getBytes(StandardCharsets.US_ASCII)));
     }

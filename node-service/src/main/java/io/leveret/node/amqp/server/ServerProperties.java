@@ -21,12 +21,12 @@ final class ServerProperties {
 
     private ServerProperties() {}
 
-    static Map<String, @Nullable Object> of(AmqpServerConfig config) {
+    static Map<String, @Nullable Object> of(AmqpServerConfig config, String clusterName) {
         Map<String, @Nullable Object> capabilities = new LinkedHashMap<>();
         CAPABILITIES.forEach(each -> capabilities.put(each, true));
         Map<String, @Nullable Object> properties = new LinkedHashMap<>();
         properties.put("capabilities", capabilities);
-        properties.put("cluster_name", config.clusterName());
+        properties.put("cluster_name", clusterName);
         properties.put("copyright", "Copyright (c) the authors of Leveret");
         properties.put("information", "Licensed under the Apache License 2.0");
         properties.put("platform", "Java " + System.getProperty("java.version", "17"));

@@ -56,6 +56,14 @@ public final class VirtualHosts {
         return routes;
     }
 
+    /** The name of the cluster, which is the same on all nodes. */
+    public String clusterName(String fallback) {
+        return String.valueOf(services.definitions()
+                .image()
+                .globalParameters()
+                .getOrDefault(DefinitionsImage.CLUSTER_NAME, fallback));
+    }
+
     /** How often clients of this node have declared a queue, whether it was there or not. */
     public long queueDeclares() {
         return declares.sum();
