@@ -6,6 +6,7 @@ import io.leveret.model.NodeRole;
 import io.leveret.model.Values;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
 import io.leveret.node.prometheus.MetricsEndpoint;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.ShownSettings;
 import io.leveret.node.standby.StandbySettings;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ public record NodeConfig(
                 settings.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
                 settings.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1),
                 settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, CONSUMER_TIMEOUT_SECONDS_MAX),
-                NodeLimits.of(environment, Runtime.getRuntime().maxMemory()),
+                NodeLimits.of(environment, HeapShare.heapBytes()),
                 loopbackUsers(settings),
                 settings.shovels(),
                 FirstStart.read(settings, name.value()),

@@ -1,8 +1,11 @@
 package io.leveret.node.journal;
 
+import io.leveret.node.runtime.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A window over a file: it buffers a part of the file and moves along as records are read. Not thread-safe.
@@ -13,6 +16,9 @@ final class FileWindow {
     static final int BYTES = 256 << 10;
     private static final int SINGLE_READ_BYTES = 4 << 10;
 
+    private static final Logger LOG = LoggerFactory.getLogger(FileWindow.class);
+
+    private long unremarkableBytes = 2 * HeapShare.LARGE_BODIES.bytes();
     private ByteBuffer buffer;
     private @Nullable LogFile file;
     private long start;
@@ -179,11 +185,25 @@ final class FileWindow {
         return file == from;
     }
 
+    /** The JVM exits at an OutOfMemoryError, so the hint must come first. */
+    private void warnIfLarge(int bytes) {
+        if (bytes > unremarkableBytes) {
+            unremarkableBytes = 2L * bytes;
+            LOG.warn(
+                    "the journal has a message of {} MiB, which may not fit into the heap of {} MiB. If the node exits"
+                            + " with an OutOfMemoryError, start it with -Xmx{}m in LEVERET_JAVA_OPTS",
+                    bytes >> 20,
+                    HeapShare.heapBytes() >> 20,
+                    ((bytes >> 20) + 1) * (HeapShare.heapBytes() / HeapShare.LARGE_BODIES.bytes()));
+        }
+    }
+
     private boolean load(LogFile from, long offset, int bytes, int ahead) throws IOException {
         buffer.clear();
         if (!sameFile(from) || offset < start || offset + bytes > start + filled) {
             int wanted = Math.max(bytes, Math.min(ahead, BYTES));
             if (wanted > buffer.capacity() || (buffer.capacity() > BYTES && wanted <= BYTES)) {
+                warnIfLarge(wanted);
                 buffer = wanted > BYTES ? ByteBuffer.allocate(wanted) : ByteBuffer.allocateDirect(BYTES);
             }
             file = null;

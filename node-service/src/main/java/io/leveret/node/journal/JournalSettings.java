@@ -1,5 +1,6 @@
 package io.leveret.node.journal;
 
+import io.leveret.node.runtime.HeapShare;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,8 +30,6 @@ public record JournalSettings(
     private static final int LOG_FILES_MAX = 8;
     /** The log may take an eighth of the disk. */
     private static final int DISK_PART = 8;
-
-    private static final int HEAP_PART = 32;
 
     public JournalSettings {
         if (logFileBytes < 4096 || logFileBytes > Positions.OFFSET_MAX / 2 || segmentBytes > Positions.OFFSET_MAX / 2) {
@@ -81,7 +80,7 @@ public record JournalSettings(
      * @param diskBytes the size of the disk
      * @param heapBytes the size of the heap, where large records wait to be written */
     public static JournalSettings standard(long diskBytes, long heapBytes) {
-        int buffer = (int) Math.min(32 * MIB, heapBytes / HEAP_PART);
+        int buffer = (int) HeapShare.JOURNAL.of(heapBytes);
         int logFile = 64 * MIB;
         long files = Math.max(1, Math.min(LOG_FILES_MAX, diskBytes / DISK_PART / logFile));
         return new JournalSettings(

@@ -10,6 +10,7 @@ import io.leveret.node.runtime.DiskProbe;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.FolderLock;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.standby.Lease;
@@ -119,8 +120,8 @@ public record DataFolder(Path path, @Nullable Lease lease) {
 
     public FileJournal openJournal(NodeClock clock, FaultHandler faults, DiskDeadline deadline) throws IOException {
         Path folder = path.resolve(JOURNAL);
-        JournalSettings settings = JournalSettings.standard(
-                Files.getFileStore(path).getTotalSpace(), Runtime.getRuntime().maxMemory());
+        JournalSettings settings =
+                JournalSettings.standard(Files.getFileStore(path).getTotalSpace(), HeapShare.heapBytes());
         return lease == null
                 ? FileJournal.open(folder, settings, clock, faults, deadline)
                 : FileJournal.openLeased(folder, settings, clock, faults, deadline, lease);

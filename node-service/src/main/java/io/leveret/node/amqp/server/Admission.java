@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,11 +46,12 @@ final class Admission {
     private static final int CONNECTION_KIB = 6;
     private static final int CHANNEL_KIB = 5;
     private static final int CONSUMER_KIB = 2;
+    private static final Key HEAP = new OnNode("heap");
 
     private final ServerLimits limits;
     private final Permissions permissions;
     private final UsageElsewhere elsewhere;
-    private final String noHeap;
+    private volatile LongSupplier heapLeft = () -> Long.MAX_VALUE;
     /** Has no entries that are zero. */
     private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
     /** Varies the delays, so that competing requests do not ask again at the same time. */
@@ -61,8 +63,15 @@ final class Admission {
         this.permissions = permissions;
         this.elsewhere = elsewhere;
         this.spread = new AtomicInteger(seed);
-        this.noHeap = "the connections, channels and consumers of this node have reached their limit of "
-                + (limits.clientBytesMax() >> 20) + " MiB, half of its heap. Close some, or raise -Xmx";
+    }
+
+    /** Adds a limit for the heap of clients that changes with the definitions. */
+    void limitHeap(LongSupplier bytesMax) {
+        heapLeft = bytesMax;
+    }
+
+    long heapBytes() {
+        return (long) KIB * count(HEAP).open();
     }
 
     /** A count that a limit may apply to. */
@@ -105,8 +114,12 @@ final class Admission {
 
     /** @param table what the client has sent, and the node keeps */
     private Claim heap(int kib, Map<String, ?> table) {
-        return new Claim(
-                new OnNode("heap"), kib + (int) (HeapEstimate.of(table) / KIB), limits.clientBytesMax() / KIB, noHeap);
+        long most = Math.min(limits.clientBytesMax(), heapLeft.getAsLong());
+        String refusal = "the connections, channels and consumers of this node have reached their limit of "
+                + (most >> 20) + " MiB, "
+                + (most < limits.clientBytesMax() ? "the heap that its definitions leave" : "half of its heap")
+                + ". Close some, or raise -Xmx";
+        return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), most / KIB, refusal);
     }
 
     /** The counts of this node. */

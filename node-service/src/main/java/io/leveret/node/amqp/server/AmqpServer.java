@@ -2,6 +2,7 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.ListenException;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.tls.TlsProtocols;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ public final class AmqpServer implements AutoCloseable {
     private final FaultHandler faults;
     private final ConnectionRegistry registry;
 
+    private final Admission admission;
     private final AcceptLimit limit = AcceptLimit.ofProcess();
     private final List<Channel> listeners = new ArrayList<>();
     private int tlsPort;
@@ -55,17 +58,28 @@ public final class AmqpServer implements AutoCloseable {
         this.loops = loops;
         this.clock = clock;
         this.faults = faults;
-        long heapBytes = Runtime.getRuntime().maxMemory();
+        long heapBytes = HeapShare.heapBytes();
         PublishBacklog intake = PublishBacklog.of(heapBytes, services.isCongested());
+        this.admission = new Admission(
+                config.limits(),
+                services.permissions(),
+                services.usage(),
+                config.ownerPrefix().hashCode());
         this.registry = new ConnectionRegistry(
-                new Admission(
-                        config.limits(),
-                        services.permissions(),
-                        services.usage(),
-                        config.ownerPrefix().hashCode()),
+                admission,
                 intake,
-                new LargeBodies(LargeBodies.bytesMax(heapBytes), intake, loops.next()),
-                new MediumBodies(LargeBodies.bytesMax(heapBytes)));
+                new LargeBodies(HeapShare.LARGE_BODIES.of(heapBytes), intake, loops.next()),
+                new MediumBodies(HeapShare.MEDIUM_BODIES.of(heapBytes)));
+    }
+
+    /** The estimated heap of all connections, channels and consumers. Any thread. */
+    public long clientBytes() {
+        return admission.heapBytes();
+    }
+
+    /** Lets clients take only the heap that definitions of this size leave. */
+    public void shareHeapWith(LongSupplier definitionBytes) {
+        admission.limitHeap(() -> HeapShare.CLIENTS.beside(definitionBytes.getAsLong(), HeapShare.heapBytes()));
     }
 
     /** The connections of this server. */

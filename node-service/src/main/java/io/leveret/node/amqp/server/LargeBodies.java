@@ -21,11 +21,6 @@ final class LargeBodies {
     static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int LOOKS_MAX = (int) (WAIT_NANOS_MAX / LOOK_NANOS);
-    /**
-     * A body is in memory up to three times (received, in the journal's write buffer, in a segment's), and a queue's
-     * leader may receive one from each of three nodes.
-     */
-    private static final int PART_OF_HEAP = 16;
 
     private final long bytesMax;
     private final PublishBacklog intake;
@@ -38,11 +33,6 @@ final class LargeBodies {
         this.bytesMax = bytesMax;
         this.intake = intake;
         this.executor = executor;
-    }
-
-    /** The bound for a heap of this size. */
-    static long bytesMax(long heapBytesMax) {
-        return heapBytesMax / PART_OF_HEAP;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.HeapShare;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -15,9 +16,7 @@ import java.util.function.BooleanSupplier;
  * <p>The bytes that transactions hold until their commits have a bound of their own, which they never exceed.
  */
 final class PublishBacklog {
-    private static final long BYTES_MOST = 32L << 20;
     private static final long BYTES_LEAST = 4L << 20;
-    private static final int PART_OF_HEAP = 8;
 
     private final long bytesMax;
     private final long heldMax;
@@ -38,8 +37,10 @@ final class PublishBacklog {
 
     /** The bounds for a heap of this size. */
     static PublishBacklog of(long heapBytesMax, BooleanSupplier isCongested) {
-        long part = heapBytesMax / PART_OF_HEAP;
-        return new PublishBacklog(Math.max(BYTES_LEAST, Math.min(BYTES_MOST, part)), part, isCongested);
+        return new PublishBacklog(
+                Math.max(BYTES_LEAST, HeapShare.PUBLISHES.of(heapBytesMax)),
+                HeapShare.TRANSACTIONS.of(heapBytesMax),
+                isCongested);
     }
 
     boolean isOver() {

@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.HeapShare;
+
 /**
  * The limits of one node.
  *
@@ -14,19 +16,16 @@ public record ServerLimits(
     public static final int MESSAGE_BYTES_MOST = 128 << 20;
 
     /**
-     * A body is in memory several times: received, written, kept and delivered. A queue's leader may receive one from
-     * each node.
-     */
-    private static final int BODIES_IN_HEAP = 16;
-
-    /**
      * RabbitMQ's defaults, with a lower limit for the body when the heap is small, and half of the heap for clients.
      *
      * @param heapBytes the maximum size of the heap
      */
     public static ServerLimits usual(long heapBytes) {
         return new ServerLimits(
-                -1, -1, (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, heapBytes / BODIES_IN_HEAP)), heapBytes / 2);
+                -1,
+                -1,
+                (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, HeapShare.LARGE_BODIES.of(heapBytes))),
+                HeapShare.CLIENTS.of(heapBytes));
     }
 
     public ServerLimits(long connectionsMax, long channelsMax, int messageBytesMax, long clientBytesMax) {

@@ -4,6 +4,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import io.leveret.node.broker.definitions.PassiveGuard;
+import io.leveret.node.runtime.HeapShare;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -23,9 +24,12 @@ public final class ChangeProposals {
         this.store = store;
         this.choice = choice;
         this.propose = propose;
-        this.limits =
-                new DefinitionLimits(store.localNode(), Runtime.getRuntime().maxMemory());
+        this.limits = new DefinitionLimits(store.localNode(), HeapShare.heapBytes());
         store.addListener(limits);
+    }
+
+    public DefinitionLimits limits() {
+        return limits;
     }
 
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {

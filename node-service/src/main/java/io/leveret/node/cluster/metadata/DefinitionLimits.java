@@ -12,10 +12,12 @@ import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.HeapEstimate;
 import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.runtime.HeapShare;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +34,6 @@ public final class DefinitionLimits implements MetadataListener {
     /** A larger policy or parameter is rare, so all others of its vhost can be summed up for it. */
     private static final int USUAL_SETTING_BYTES = 4 << 10;
 
-    private static final int HEAP_PER_SETTINGS = 16;
-
     // Rounded up from the table in BENCHMARKS.md, without names and arguments.
     private static final int VHOST_BYTES = 1_000;
     private static final int USER_BYTES = 1_000;
@@ -49,11 +49,17 @@ public final class DefinitionLimits implements MetadataListener {
     private final AtomicLong topologyBytes = new AtomicLong();
 
     private final AtomicLong proposedBytes = new AtomicLong();
+    private volatile LongSupplier clientBytes = () -> 0;
 
     /** It must hear of all changes, from the empty image on. */
     public DefinitionLimits(NodeName self, long heapBytes) {
         this.self = self;
         this.heapBytes = heapBytes;
+    }
+
+    /** Lets definitions take only the heap that clients of this size leave. */
+    public void shareHeapWith(LongSupplier clients) {
+        clientBytes = clients;
     }
 
     @Override
@@ -82,7 +88,7 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     /** The estimated heap of the definitions on this node. */
-    long used(ClusterImage image) {
+    public long used(ClusterImage image) {
         return topologyBytes.get()
                 + (long) REPLICA_BYTES * image.load(self).replicas()
                 + (long) USER_BYTES * image.definitions().users().size()
@@ -90,14 +96,21 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     private @Nullable String heapFault(long more, DefinitionChange change, ClusterImage image) {
-        return used(image) + proposedBytes.get() + more > heapBytes / 2 && isNew(change, image.definitions())
+        long most = HeapShare.DEFINITIONS.beside(clientBytes.getAsLong(), heapBytes);
+        String part =
+                most < HeapShare.DEFINITIONS.of(heapBytes) ? "the heap that its clients leave" : "half of its heap";
+        return used(image) + proposedBytes.get() + more > most && isNew(change, image.definitions())
                 ? "the queues, exchanges, bindings, users and vhosts on node " + self + " have reached their limit of "
-                        + ((heapBytes / 2) >> 20) + " MiB, half of its heap. Delete some, or raise -Xmx"
+                        + (most >> 20) + " MiB, " + part + ". Delete some, or raise -Xmx"
                 : null;
     }
 
     private static boolean isNew(DefinitionChange change, DefinitionsImage image) {
         return change.applyTo(image).outcome().kind() == Outcome.Kind.CREATED;
+    }
+
+    private static boolean isChange(DefinitionChange change, DefinitionsImage image) {
+        return change.applyTo(image).outcome().kind() != Outcome.Kind.UNCHANGED;
     }
 
     private @Nullable String settingFault(DefinitionChange change, DefinitionsImage image) {
@@ -130,7 +143,7 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     private @Nullable String permissionsFault(DefinitionChange change, DefinitionsImage image, VhostName vhost) {
-        long most = heapBytes / HEAP_PER_SETTINGS / PERMISSION_BYTES;
+        long most = HeapShare.SETTINGS.of(heapBytes) / PERMISSION_BYTES;
         return image.permissions(vhost).size() + image.topicPermissions(vhost).size() >= most && isNew(change, image)
                 ? "the vhost has reached the limit of " + most + " permissions and topic permissions on node " + self
                         + ". Delete some, or raise -Xmx"
@@ -148,8 +161,8 @@ public final class DefinitionLimits implements MetadataListener {
             return "the limit of " + SETTINGS_MAX + " " + kind + " is reached. Delete some";
         }
         long own = bytes.applyAsLong(setting);
-        long bytesMax = heapBytes / HEAP_PER_SETTINGS;
-        return own > USUAL_SETTING_BYTES && own + sum(others, bytes) > bytesMax && !others.contains(setting)
+        long bytesMax = HeapShare.SETTINGS.of(heapBytes);
+        return own > USUAL_SETTING_BYTES && own + sum(others, bytes) > bytesMax && isChange(change, image)
                 ? "the " + kind + " would take more than " + (bytesMax >> 20) + " MiB, a sixteenth of the heap of node "
                         + self + ". Delete large ones, or raise -Xmx"
                 : null;

@@ -35,6 +35,9 @@ public interface MetadataStore extends Definitions {
     /** Completes when a node that was forgotten no longer counts for the majority, or is a member again. */
     CompletionStage<?> voteEnded(NodeName node);
 
+    /** The limits that this node applies to new definitions. */
+    DefinitionLimits limits();
+
     NodeName localNode();
 
     /** The boot of this process. It is raised at each start, and is on disk before it is used. */

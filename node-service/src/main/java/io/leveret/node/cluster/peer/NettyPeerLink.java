@@ -3,6 +3,7 @@ package io.leveret.node.cluster.peer;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.peer.NettyPeerOutbox.Segment;
 import io.leveret.node.runtime.Cancellable;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -53,8 +54,7 @@ final class NettyPeerLink implements PeerLink {
      * a leader with events for a mirror that is out of the in-sync set. The link is closed before they fill the memory,
      * and the peer begins again on the next link.
      */
-    static final long WAITING_BYTES_MAX =
-            Math.min(128L << 20, Runtime.getRuntime().maxMemory() / 4);
+    static final long WAITING_BYTES_MAX = HeapShare.STALLED_LINK.bytes();
 
     /**
      * The names of a link.

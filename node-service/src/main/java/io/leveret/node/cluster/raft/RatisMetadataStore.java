@@ -13,6 +13,7 @@ import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.ContainedListener;
+import io.leveret.node.cluster.metadata.DefinitionLimits;
 import io.leveret.node.cluster.metadata.LogPoint;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
@@ -435,6 +436,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     @Override
     public void addMajorityListener(MajorityListener listener) {
         majority.addListener(listener);
+    }
+
+    @Override
+    public DefinitionLimits limits() {
+        return placing.limits();
     }
 
     @Override

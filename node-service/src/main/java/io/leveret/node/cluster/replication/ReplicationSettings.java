@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication;
 
+import io.leveret.node.runtime.HeapShare;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,16 +12,11 @@ import java.util.concurrent.TimeUnit;
  * @param faultPauseNanos how long a replica stays out of service after a fault; each further fault doubles it
  */
 public record ReplicationSettings(long mirrorDeadlineNanos, long bodyBytesMax, long tickNanos, long faultPauseNanos) {
-    /** In the regions of G1 a large body takes up to twice its size. */
-    private static final double HEAP_SHARE = 0.1;
-    /** A larger backlog is read back from the journal. In the heap it would lengthen pauses, and stay resident. */
-    private static final long BODY_BYTES_MAX = 64 << 20;
-
     /** The defaults, for the heap of this process. */
     public static ReplicationSettings standard() {
         return new ReplicationSettings(
                 TimeUnit.SECONDS.toNanos(5),
-                Math.min(BODY_BYTES_MAX, (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE)),
+                HeapShare.QUEUED_BODIES.bytes(),
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1));
     }

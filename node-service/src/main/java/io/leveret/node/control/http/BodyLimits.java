@@ -3,6 +3,7 @@ package io.leveret.node.control.http;
 import io.leveret.model.ShortString;
 import io.leveret.model.json.LenientJson;
 import io.leveret.node.broker.message.FieldTableCodec;
+import io.leveret.node.runtime.HeapShare;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -12,8 +13,8 @@ import tools.jackson.core.JsonToken;
  * values than the heap has room for. Pure.
  */
 final class BodyLimits {
-    /** An import takes about 100 bytes for each token of its file, and may take half of the heap. */
-    private static final int HEAP_BYTES_PER_TOKEN = 200;
+    /** An import takes about 100 bytes for each token of its file. */
+    private static final int HEAP_BYTES_PER_TOKEN = 100;
 
     private BodyLimits() {}
 
@@ -34,12 +35,14 @@ final class BodyLimits {
             throw ControlRefusal.badRequest("not_json");
         }
         long needed = tokens * HEAP_BYTES_PER_TOKEN;
-        if (needed > heapBytes) {
+        long most = HeapShare.DEFINITIONS.of(heapBytes);
+        if (needed > most) {
             throw new ControlRefusal(
                     413,
                     "too_large",
-                    "the request body needs a node with a heap of " + (needed >> 20) + " MiB, and this one has "
-                            + (heapBytes >> 20) + ". Send it in parts, or raise -Xmx in LEVERET_JAVA_OPTS");
+                    "the request body needs a node with a heap of " + ((needed * (heapBytes / most)) >> 20)
+                            + " MiB, and this one has " + (heapBytes >> 20)
+                            + ". Send it in parts, or raise -Xmx in LEVERET_JAVA_OPTS");
         }
     }
 

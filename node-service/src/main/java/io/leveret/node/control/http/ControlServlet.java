@@ -6,6 +6,7 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.node.runtime.HeapShare;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -109,8 +110,7 @@ public final class ControlServlet extends HttpServlet {
         byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
-        BodyLimits.check(
-                body, path.get(0).equals("definitions"), Runtime.getRuntime().maxMemory());
+        BodyLimits.check(body, path.get(0).equals("definitions"), HeapShare.heapBytes());
         ControlRequest signed = new ControlRequest(
                 request.getMethod(), match.parts(), query(query), headers(request), body, user(user), share);
         return match.handler().handle(signed);

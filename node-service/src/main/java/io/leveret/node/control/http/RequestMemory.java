@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.runtime.HeapShare;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,9 +19,8 @@ public final class RequestMemory {
         this.bytesMax = bytesMax;
     }
 
-    /** An eighth of the heap. */
     public static RequestMemory ofThisProcess() {
-        return new RequestMemory(Runtime.getRuntime().maxMemory() / 8);
+        return new RequestMemory(HeapShare.REQUESTS.bytes());
     }
 
     /** The part of one request, which is returned when it closes. */

@@ -1,7 +1,7 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartialBody {
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(2);
-    /** The journal and the links to mirrors need room for it, too. */
-    private static final int BODIES_IN_HEAP = 4;
 
     /** The message with this number in a restore into a queue. */
     record Owner(long incarnation, long restore, long number) {}
@@ -49,8 +47,7 @@ final class PartialBody {
         if (part.offset() < 0 || (long) part.offset() + bytes > part.size()) {
             throw ControlRefusal.badRequest("a part of a message lies outside its body");
         }
-        long most =
-                Math.min(ServerLimits.MESSAGE_BYTES_MOST, Runtime.getRuntime().maxMemory() / BODIES_IN_HEAP);
+        long most = HeapShare.RESTORED_BODY.bytes();
         if (part.size() > most) {
             throw ControlRefusal.badRequest(
                     "it has a message of " + part.size() + " bytes, but its leader accepts at most " + most

@@ -168,6 +168,19 @@ class AdmissionTest {
     }
 
     @Test
+    void clientsGetOnlyWhatDefinitionsLeave() {
+        build(ServerLimits.usual(8 << 20));
+        Admission node = nodes.get(0);
+        node.limitHeap(() -> 1 << 20);
+        Map<String, String> large = Map.of("a", "x".repeat(600 << 10));
+
+        assertThat(decision(node.consumer(USER, VHOST, large, time))).isNull();
+        assertThat(decision(node.consumer(USER, VHOST, large, time)))
+                .contains("1 MiB, the heap that its definitions leave");
+        assertThat(node.heapBytes()).isBetween(600L << 10, 610L << 10);
+    }
+
+    @Test
     void connectionsChannelsAndConsumersShareHalfOfTheHeap() {
         build(ServerLimits.usual(2 << 20));
         Admission node = nodes.get(0);

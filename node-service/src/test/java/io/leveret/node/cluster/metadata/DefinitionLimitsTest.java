@@ -139,6 +139,31 @@ class DefinitionLimitsTest {
     }
 
     @Test
+    void equalGlobalParametersCountEach() {
+        for (int i = 0; i < 10; i++) {
+            assertThat(submit(new DefinitionChange.PutGlobalParameter("p" + i, LARGE)))
+                    .isEqualTo(Outcome.CREATED);
+        }
+
+        assertThat(submit(new DefinitionChange.PutGlobalParameter("new", LARGE)).isRefused())
+                .isTrue();
+        assertThat(submit(new DefinitionChange.PutGlobalParameter("p0", LARGE)).isRefused())
+                .isFalse();
+    }
+
+    @Test
+    void definitionsGetOnlyWhatClientsLeave() {
+        limits.shareHeapWith(() -> HEAP_BYTES / 2);
+        for (int i = 0; i < 100; i++) {
+            submit(exchange("e" + i));
+        }
+
+        assertThat(limits.used(image)).isBetween(HEAP_BYTES / 8 - 101_000, HEAP_BYTES / 8);
+        assertThat(submit(exchange("new")).requireRefusal().reason())
+                .contains("2 MiB, the heap that its clients leave");
+    }
+
+    @Test
     void largePoliciesAreLimitedTogether() {
         for (int i = 0; i < 10; i++) {
             assertThat(submit(policy("p" + i, LARGE))).isEqualTo(Outcome.CREATED);

@@ -179,6 +179,11 @@ public final class SharedMetadata {
         }
 
         @Override
+        public DefinitionLimits limits() {
+            return changes.limits();
+        }
+
+        @Override
         public NodeName localNode() {
             return name;
         }

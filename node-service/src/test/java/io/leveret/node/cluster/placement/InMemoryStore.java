@@ -8,6 +8,7 @@ import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.DefinitionLimits;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -118,6 +119,11 @@ final class InMemoryStore implements MetadataStore {
     @Override
     public CompletionStage<?> voteEnded(NodeName forgotten) {
         return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public DefinitionLimits limits() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -237,6 +237,13 @@ public final class ReplicaRecordCodec {
 
     /** Reads one record. @throws CodecException when the bytes are not one */
     public static ReplicaRecord decode(ByteBuffer source) {
+        if (source.hasArray()) {
+            // A large record. One more copy may be too much for a heap that was lowered since it was written.
+            RecordReader in =
+                    new RecordReader(source.array(), source.arrayOffset() + source.position(), source.remaining());
+            source.position(source.limit());
+            return decode(in);
+        }
         byte[] bytes = new byte[source.remaining()];
         source.get(bytes);
         return decode(new RecordReader(bytes));

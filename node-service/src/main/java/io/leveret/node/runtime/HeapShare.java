@@ -1,0 +1,78 @@
+package io.leveret.node.runtime;
+
+/**
+ * The memory plan of a node: every limit that is a part of the heap. docs/operating/alarms.md has it for operators, and
+ * {@code HeapShareTest} says which shares fit into the heap together. Pure.
+ */
+public enum HeapShare {
+    /** {@link #DEFINITIONS} and {@link #CLIENTS} together. */
+    OBJECTS(5, 8),
+    /** Queues, exchanges, bindings, users and vhosts. Also the parsed file of an import, which becomes them. */
+    DEFINITIONS(1, 2),
+    /** Connections, channels and consumers. */
+    CLIENTS(1, 2),
+    /** The large policies or parameters of one kind, or the permissions of a vhost. */
+    SETTINGS(1, 16),
+    /**
+     * The bodies that queues keep in memory. In the regions of G1 a large one takes up to twice its size. A larger cache
+     * would lengthen pauses, and stay resident.
+     */
+    QUEUED_BODIES(1, 10, 64),
+    /** The messages that all bridges hold until their targets confirm. */
+    BRIDGES(1, 8),
+    /** Publishes of clients that their queues have not answered. */
+    PUBLISHES(1, 8, 32),
+    /**
+     * Large bodies that are being received, and by default the largest one. A body is in memory up to three times
+     * (received, in the journal's write buffer, in a segment's), and a leader may receive one from each node.
+     */
+    LARGE_BODIES(1, 16),
+    /** Medium bodies that are being received. */
+    MEDIUM_BODIES(1, 16),
+    /** Publishes that wait for the commit of their transaction. */
+    TRANSACTIONS(1, 8),
+    /** Records that wait to be written to the journal. */
+    JOURNAL(1, 32, 32),
+    /** Requests to the control API, and their responses. */
+    REQUESTS(1, 8),
+    /** The one large message that a restore is joining. The journal and the links to mirrors need room for it, too. */
+    RESTORED_BODY(1, 4, 128),
+    /** What waits for a peer that does not read. Beyond this its link is closed. */
+    STALLED_LINK(1, 4, 128);
+
+    private final int parts;
+    private final int whole;
+    private final long bytesMax;
+
+    HeapShare(int parts, int whole) {
+        this(parts, whole, Integer.MAX_VALUE);
+    }
+
+    HeapShare(int parts, int whole, int mebibytesMax) {
+        this.parts = parts;
+        this.whole = whole;
+        this.bytesMax = (long) mebibytesMax << 20;
+    }
+
+    /** The maximum heap of this process. */
+    public static long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    /** The share in this process. */
+    public long bytes() {
+        return of(heapBytes());
+    }
+
+    public long of(long heapBytes) {
+        return Math.min(bytesMax, heapBytes / whole * parts);
+    }
+
+    /**
+     * For {@link #DEFINITIONS} or {@link #CLIENTS}: the share while the other one takes so much. The other may be beyond
+     * its limit, as after a restart with a smaller heap. That takes no more away, so clients can always connect.
+     */
+    public long beside(long otherBytes, long heapBytes) {
+        return Math.min(of(heapBytes), OBJECTS.of(heapBytes) - Math.min(otherBytes, of(heapBytes)));
+    }
+}
