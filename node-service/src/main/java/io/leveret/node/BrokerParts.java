@@ -36,10 +36,12 @@ import io.leveret.node.journal.Journal;
 import io.leveret.node.passive.LinkServer;
 import io.leveret.node.passive.LinkServices;
 import io.leveret.node.passive.ReplicationLinks;
+import io.leveret.node.runtime.BytePool;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
@@ -130,6 +132,8 @@ final class BrokerParts {
                 loops,
                 clock,
                 faults));
+        amqp.shareHeapWith(() -> store.limits().used(store.cluster()));
+        store.limits().shareHeapWith(amqp::clientBytes);
         usage.listenTo(transport, loops.next(), amqp.connections());
         amqp.connections().forgetDeletedExchanges(store);
         SafetyLog.start(
@@ -191,6 +195,8 @@ final class BrokerParts {
                         vhosts,
                         permissions,
                         base.config().limits().server().messageBytesMax(),
+                        new BytePool(HeapShare.BRIDGES.bytes()),
+                        base.data(),
                         loop,
                         base.clock(),
                         base.randomness()),

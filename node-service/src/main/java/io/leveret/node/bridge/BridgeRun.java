@@ -26,6 +26,12 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     /** The pause before a refused message is published again doubles from this, up to a second or a minute. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** A wait for memory is shown when it has lasted this long. */
+    private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Without confirms, what waits for the target's socket has left its source. With them, the memory pool bounds it. */
+    private static final long UNSENT_BYTES_MAX = 64 << 10;
+
     /** Definitions are compared with those of the source every so many seconds, and after a failure less often. */
     private static final int DEFINITIONS_SECONDS = 10;
 
@@ -70,6 +76,10 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
 
     private boolean hasMoved;
     private int refusals;
+    /** Counts the beginnings and ends of waits for memory. */
+    private long starvations;
+
+    private boolean isShownStarved;
     /** So many messages had come when definitions were read at the source: these have their queues. */
     private long takenBeforeDefinitions;
 
@@ -188,7 +198,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         try {
             checkRights();
             long now = clock.currentTimeMillis();
-            long waiting = Objects.requireNonNull(source).waiting();
+            long waiting = Objects.requireNonNull(source).waiting() + source.spooled();
             progress.behind(waiting + lag.underWay(), lag.sample(now, waiting));
             if (--secondsToDefinitions == 0) {
                 String fault = followDefinitions();
@@ -263,14 +273,14 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             Transfer current = transfer;
             if (!isClosed && current != null) {
                 task.accept(current);
-                progress.held(current.held());
+                progress.held(current.held() + Objects.requireNonNull(source).spooled());
                 checkComplete();
             }
         });
     }
 
     void checkComplete() {
-        if (!isClosed && transfer != null && transfer.isComplete()) {
+        if (!isClosed && transfer != null && transfer.isComplete() && unsentBytes() == 0) {
             LOG.info("{} has moved all {} messages", plan().shown(), transfer.published());
             owner.completed();
         }
@@ -297,6 +307,49 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             }
             it.stuck(tag);
         });
+    }
+
+    @Override
+    public void starved(boolean isStarved) {
+        here(it -> {
+            long number = ++starvations;
+            if (isStarved) {
+                timers.schedule(() -> here(later -> showStarved(number)), STARVED_NANOS);
+            } else if (isShownStarved && !it.isStuck()) {
+                isShownStarved = false;
+                progress.heldUp(null);
+            }
+        });
+    }
+
+    private void showStarved(long number) {
+        if (number == starvations) {
+            isShownStarved = true;
+            holdUp("other shovels and links hold all memory that this node has for them: unblock those, or raise -Xmx");
+        }
+    }
+
+    @Override
+    public void later(Runnable task) {
+        here(it -> task.run());
+    }
+
+    @Override
+    public void sent() {
+        if (plan().ackMode() != AckMode.ON_CONFIRM) {
+            here(Transfer::flow);
+        }
+    }
+
+    private long unsentBytes() {
+        return plan().ackMode() == AckMode.ON_CONFIRM
+                ? 0
+                : Objects.requireNonNull(target).unsentBytes();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return unsentBytes() < UNSENT_BYTES_MAX;
     }
 
     @Override

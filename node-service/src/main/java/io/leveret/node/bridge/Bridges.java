@@ -12,11 +12,13 @@ import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.TaskOwner;
+import io.leveret.node.runtime.BytePool;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +55,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
      * What bridges need of their node.
      *
      * @param messageBytesMax a larger message stays at the other broker
+     * @param memory for the messages that bridges hold
+     * @param data the data directory
      * @param executor an event loop
      */
     public record Dependencies(
@@ -60,6 +64,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             VirtualHosts vhosts,
             Permissions permissions,
             int messageBytesMax,
+            BytePool memory,
+            Path data,
             SerialExecutor executor,
             NodeClock clock,
             Randomness randomness) {}
@@ -69,6 +75,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
     private final LocalBroker broker;
     private final SerialExecutor executor;
     private final RemoteConnections connections;
+    private final Spool spool;
     private final Rounds migrationRounds;
     private final Map<String, Bridge> running = new ConcurrentHashMap<>();
     /** Those of {@link #running} that are ending. */
@@ -94,6 +101,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         this.planners = List.copyOf(planners);
         this.executor = node.executor();
         this.connections = new RemoteConnections(node.messageBytesMax(), node.clock());
+        this.spool = new Spool(node.data());
         this.migrationRounds = new Rounds(executor, node.clock());
         this.broker = new LocalBroker(
                 node.vhosts(),
@@ -174,6 +182,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
 
     /** Begins to run bridges. Called when this node serves clients. */
     public void start() {
+        spool.clear();
         node.store().addListener((MetadataListener) this);
         node.store().addMajorityListener(this);
         migrationRounds.start(() -> isServing && node.store().image().internal().migration() != null);
@@ -319,7 +328,8 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
 
     private void start(String task, BridgePlan plan) {
         SerialExecutor own = new ContainedExecutor(executor, cause -> broken(task, cause));
-        BridgeEnds ends = new NodeEnds(broker.on(own), connections, node.store(), followed, node.randomness(), moved);
+        BridgeEnds ends = new NodeEnds(
+                broker.on(own), connections, node.memory(), spool, node.store(), followed, node.randomness(), moved);
         Bridge bridge = new Bridge(plan, ends, node.clock(), own, () -> planners.forEach(each -> each.done(plan)));
         running.put(task, bridge);
         bridge.start();

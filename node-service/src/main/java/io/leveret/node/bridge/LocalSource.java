@@ -8,18 +8,15 @@ import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.runtime.BytePool;
 import io.leveret.node.runtime.SerialExecutor;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A queue or an exchange of this cluster as the source of a bridge. */
 final class LocalSource implements Source {
-    /** Deliveries stop while this many bytes are not acknowledged. A larger message comes alone. */
-    private static final long BYTES_MAX = 32L << 20;
-
+    private final BytePool memory;
     private final LocalBroker broker;
     private final BridgePlan plan;
     private final BrokerAddress address;
@@ -34,10 +31,12 @@ final class LocalSource implements Source {
     /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
     LocalSource(
             LocalBroker broker,
+            BytePool memory,
             BridgePlan plan,
             BrokerAddress address,
             Function<String, Set<UpstreamBinding>> bindings) {
         this.broker = broker;
+        this.memory = memory;
         this.plan = plan;
         this.address = address;
         this.bindings = bindings;
@@ -120,11 +119,14 @@ final class LocalSource implements Source {
     }
 
     /** Owned by the event loop. */
-    private final class Consumer implements Subscriber {
+    private final class Consumer implements Subscriber, BytePool.Holder {
         private final Listener listener;
-        private final Map<Long, Integer> bytes = new HashMap<>();
+        private final HeldBytes held = new HeldBytes();
+        private final BytePool.Share share = memory.share(this);
         private @Nullable Subscription subscription;
-        private volatile long unacknowledged;
+        /** Stands for the size of the next delivery, which the queue does not tell. */
+        private volatile int lastBytes = 1;
+
         private volatile boolean isPaused;
         private long lowest = 1;
         private boolean isClosed;
@@ -141,6 +143,9 @@ final class LocalSource implements Source {
                 opened.close();
             } else if (isPaused) {
                 opened.pause();
+            } else {
+                // There may have been room before the subscription was known.
+                opened.resume();
             }
         }
 
@@ -151,14 +156,26 @@ final class LocalSource implements Source {
 
         @Override
         public boolean isWritable() {
-            return !isPaused && unacknowledged < BYTES_MAX;
+            return !isPaused && share.hasRoom(lastBytes);
+        }
+
+        @Override
+        public void room() {
+            broker.executor().execute(this::resume);
+        }
+
+        @Override
+        public void starved(boolean isStarved) {
+            listener.starved(isStarved);
         }
 
         @Override
         public void deliver(long number, Message message, boolean isRedelivered) {
             if (!isClosed) {
-                bytes.put(number, message.memoryBytes());
-                unacknowledged += message.memoryBytes();
+                int bytes = message.memoryBytes();
+                lastBytes = bytes;
+                held.add(number, bytes);
+                share.take(bytes);
                 listener.taken(new SourceMessage(number, CopyHeaders.shown(message), isRedelivered));
             }
         }
@@ -175,12 +192,12 @@ final class LocalSource implements Source {
             if (isPausedNow && open != null && !isClosed) {
                 open.pause();
             }
-            resumeIfWritable(false);
+            resume();
         }
 
-        private void resumeIfWritable(boolean wasWritable) {
+        private void resume() {
             Subscription open = subscription;
-            if (open != null && !isClosed && !wasWritable && isWritable()) {
+            if (open != null && !isClosed && isWritable()) {
                 open.resume();
             }
         }
@@ -190,19 +207,15 @@ final class LocalSource implements Source {
             if (open == null || isClosed) {
                 return;
             }
-            boolean wasWritable = isWritable();
             long from = isMultiple ? lowest : tag;
             open.settle(from, tag, Settlement.ACK);
-            for (long each = from; each <= tag; each++) {
-                Integer size = bytes.remove(each);
-                unacknowledged -= size == null ? 0 : size;
-            }
             lowest = isMultiple ? tag + 1 : lowest;
-            resumeIfWritable(wasWritable);
+            share.release(held.acknowledge(tag, isMultiple));
         }
 
         void close() {
             isClosed = true;
+            share.close();
             Subscription open = subscription;
             if (open != null) {
                 open.close();

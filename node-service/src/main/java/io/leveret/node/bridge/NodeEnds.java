@@ -2,6 +2,7 @@ package io.leveret.node.bridge;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
+import io.leveret.node.runtime.BytePool;
 import io.leveret.node.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ends of one bridge, in this cluster or at another broker.
  *
+ * @param memory for the messages that all bridges of this node hold
  * @param counter of the messages that all bridges of this node have moved
  */
 record NodeEnds(
         LocalBroker broker,
         RemoteConnections connections,
+        BytePool memory,
+        Spool spool,
         Definitions definitions,
         FollowedDefinitions followed,
         Randomness randomness,
@@ -26,8 +30,8 @@ record NodeEnds(
     @Override
     public Source source(BridgePlan plan, BrokerAddress address) {
         return address.isLocal()
-                ? new LocalSource(broker, plan, address, suffix -> bindings(plan, suffix))
-                : new RemoteSource(connections, plan, address, suffix -> bindings(plan, suffix));
+                ? new LocalSource(broker, memory, plan, address, suffix -> bindings(plan, suffix))
+                : new RemoteSource(connections, memory, spool, plan, address, suffix -> bindings(plan, suffix));
     }
 
     private Set<UpstreamBinding> bindings(BridgePlan plan, String suffix) {

@@ -1,12 +1,14 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.amqp.client.BodySink;
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.client.Delivery;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
-import io.leveret.node.broker.message.Message;
+import io.leveret.node.runtime.BytePool;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -18,11 +20,12 @@ final class RemoteSource implements Source {
     private final BridgePlan plan;
     private final BrokerAddress address;
     private final Function<String, Set<UpstreamBinding>> bindings;
-    private final PrefetchBySize prefetch;
-    private final UnackedTags unacked = new UnackedTags();
-    /** The last delivery. Written by the thread that reads the connection. */
-    private volatile long lastTag;
+    private final BytePool memory;
+    private final Spool spool;
+    private final PrefetchBySize sizes;
+    private int prefetch;
 
+    private @Nullable Intake intake;
     private RemoteConnections.@Nullable Lease lease;
     private @Nullable ClientChannel channel;
     private @Nullable Listener listener;
@@ -32,6 +35,8 @@ final class RemoteSource implements Source {
     /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
     RemoteSource(
             RemoteConnections connections,
+            BytePool memory,
+            Spool spool,
             BridgePlan plan,
             BrokerAddress address,
             Function<String, Set<UpstreamBinding>> bindings) {
@@ -39,7 +44,11 @@ final class RemoteSource implements Source {
         this.plan = plan;
         this.address = address;
         this.bindings = bindings;
-        this.prefetch = new PrefetchBySize(plan.from().prefetch());
+        this.memory = memory;
+        this.spool = spool;
+        int most = plan.from().prefetch();
+        this.sizes = new PrefetchBySize(most);
+        this.prefetch = mayReplaceConsumer(plan) ? Math.min(most, PrefetchBySize.FIRST) : most;
     }
 
     @Override
@@ -49,7 +58,8 @@ final class RemoteSource implements Source {
         lease = opened;
         try {
             queue = SourceQueue.declare(new RemoteTopology(opened.connection()), plan, bindings);
-            channel = opened.connection().openChannel(new Deliveries(hears));
+            intake = new Intake(hears, memory, spool);
+            channel = opened.connection().openChannel(new Deliveries(hears, intake));
             long messages = waiting();
             if (!isPaused) {
                 consume();
@@ -74,20 +84,21 @@ final class RemoteSource implements Source {
         }
     }
 
+    @Override
+    public int spooled() {
+        return intake == null ? 0 : intake.spooled();
+    }
+
     private ClientChannel channel() {
         return Objects.requireNonNull(channel, "not open");
     }
 
     private void consume() throws ClientException {
-        unacked.startAfter(lastTag);
-        channel().call(new BasicMethod.Qos(0, prefetch.current(), false));
-        String wanted = plan.consumerTag();
-        // For a moment there may be two consumers, and each needs a name of its own.
-        String tag = wanted.equals(consumerTag) ? wanted + " (2)" : wanted;
+        channel().call(new BasicMethod.Qos(0, prefetch, false));
         Method answer = channel()
                 .call(new BasicMethod.Consume(
                         queue.name(),
-                        tag,
+                        plan.consumerTag(),
                         false,
                         false,
                         false,
@@ -102,21 +113,21 @@ final class RemoteSource implements Source {
 
     private final class Deliveries implements ChannelListener {
         private final Source.Listener hears;
+        private final Intake bodies;
 
-        Deliveries(Source.Listener hears) {
+        Deliveries(Source.Listener hears, Intake bodies) {
             this.hears = hears;
+            this.bodies = bodies;
         }
 
         @Override
-        public void delivered(long tag, Message message, boolean isRedelivered) {
-            prefetch.seen(message.body().length);
-            lastTag = tag;
-            hears.taken(new SourceMessage(tag, message, isRedelivered));
+        public @Nullable BodySink receive(Delivery delivery, byte[] properties) {
+            sizes.seen(delivery.bodyBytes());
+            return bodies.receive(delivery, properties);
         }
 
         @Override
         public void skipped(long tag, String reason) {
-            lastTag = tag;
             hears.stuck(tag, reason);
         }
 
@@ -169,40 +180,37 @@ final class RemoteSource implements Source {
 
     @Override
     public void acknowledge(long tag, boolean isMultiple) {
+        Objects.requireNonNull(intake).acknowledge(tag, isMultiple);
         attempt(() -> {
-            String last = consumerTag;
-            int fitting = prefetch.fitting();
-            if (last != null && fitting != prefetch.current()) {
-                follow(last, fitting);
+            if (consumerTag != null && mayReplaceConsumer(plan)) {
+                fitPrefetch(consumerTag);
             }
-            unacked.acknowledge(tag, isMultiple);
             channel().acknowledge(tag, isMultiple);
         });
     }
 
-    /**
-     * Replaces the consumer by one with another prefetch. A queue may be deleted with its last consumer, so the next one
-     * comes before the last one goes. To keep the order of the messages, nothing may be on its way to the last one then. This
-     * is so when its prefetch is exhausted. Large messages cannot wait for that.
-     */
-    private void follow(String last, int fitting) throws ClientException {
-        if (isKeptWithoutConsumer()) {
+    /** Only a new consumer gets a new prefetch. */
+    private void fitPrefetch(String last) throws ClientException {
+        int fitting = sizes.fitting(prefetch, memory.fairBytes());
+        if (fitting != prefetch) {
             cancel(last);
-            prefetch.use(fitting);
+            prefetch = fitting;
             consume();
-        } else if (fitting < prefetch.current() || unacked.count(lastTag) >= prefetch.current()) {
-            prefetch.use(fitting);
-            consume();
-            cancel(last);
         }
     }
 
-    private boolean isKeptWithoutConsumer() {
+    /**
+     * Whether the queue is known not to mind. A stream would start the new consumer at another offset, an auto-delete queue
+     * would be deleted, and a single active consumer would lose its turn. AMQP does not tell what somebody else's queue is.
+     */
+    private static boolean mayReplaceConsumer(BridgePlan plan) {
         SourcePlace place = plan.from().place();
         return place instanceof SourcePlace.Copy
                 || place instanceof SourcePlace.Exchange
                 || (place instanceof SourcePlace.Queue wanted && wanted.isOfCopies())
-                || (place instanceof SourcePlace.Existing existing && !existing.isAutoDelete());
+                || (place instanceof SourcePlace.Existing existing
+                        && !existing.isAutoDelete()
+                        && !Boolean.TRUE.equals(plan.to().queueArguments().get("x-single-active-consumer")));
     }
 
     @Override
@@ -215,6 +223,10 @@ final class RemoteSource implements Source {
 
     @Override
     public void close() {
+        // First, because the connection may wait for room, and must be read for the channel to close.
+        if (intake != null) {
+            intake.close();
+        }
         if (channel != null) {
             channel.close();
             channel = null;

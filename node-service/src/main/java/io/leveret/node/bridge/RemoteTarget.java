@@ -125,6 +125,11 @@ final class RemoteTarget implements Target {
         }
 
         @Override
+        public void sent() {
+            hears.sent();
+        }
+
+        @Override
         public void blocked(boolean isBlocked) {
             hears.blocked(isBlocked);
         }
@@ -165,6 +170,12 @@ final class RemoteTarget implements Target {
         current.publish(tag, message);
     }
 
+    @Override
+    public long unsentBytes() {
+        Publishes current = publishes;
+        return current == null ? 0 : current.channel.unsentBytes();
+    }
+
     /** The other broker does not say whether its consumers have room, so the number of consumers stands for it. */
     @Override
     public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
@@ -183,7 +194,9 @@ final class RemoteTarget implements Target {
     public void close() {
         Publishes last = publishes;
         publishes = null;
-        if (last != null) {
+        if (last != null && last.isConfirming) {
+            last.channel.abandon();
+        } else if (last != null) {
             last.channel.close();
         }
         if (lease != null) {

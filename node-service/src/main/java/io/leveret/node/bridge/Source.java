@@ -9,6 +9,12 @@ interface Source {
         /** A delivery that this node cannot take. It stays at the source, and so do all after it. */
         void stuck(long tag, String reason);
 
+        /** Other bridges hold all memory, so no message can be taken (true), or no longer. */
+        void starved(boolean isStarved);
+
+        /** Runs the task on the bridge's thread, unless the source is closed by then. */
+        void later(Runnable task);
+
         /** No further message will come. */
         void ended(String reason);
     }
@@ -30,6 +36,11 @@ interface Source {
 
     /** How many messages wait in the queue, without those that are delivered. */
     long waiting() throws BridgeException;
+
+    /** How many messages are delivered, but wait for memory before the listener hears of them. */
+    default int spooled() {
+        return 0;
+    }
 
     /** Stops or continues deliveries. Those that are on their way still come. */
     void pause(boolean isPaused);

@@ -33,6 +33,9 @@ interface Target {
         /** The broker accepts no publishes now (true), or accepts them again. */
         void blocked(boolean isBlocked);
 
+        /** {@link Target#unsentBytes} has fallen to 0. */
+        void sent();
+
         /** Publishes can no longer be confirmed. */
         void ended(String reason);
     }
@@ -45,6 +48,11 @@ interface Target {
      * @param isRepeated the target may have the message already
      */
     void publish(long tag, Message message, boolean isRepeated);
+
+    /** The size of the publishes that wait to be written to another broker. */
+    default long unsentBytes() {
+        return 0;
+    }
 
     /**
      * Whether the consumers of the target queue wait for messages. Does not block, and may be called on any thread.

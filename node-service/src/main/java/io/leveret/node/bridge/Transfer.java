@@ -17,6 +17,9 @@ final class Transfer {
 
     /** Does what this class decides. */
     interface Ends {
+        /** After false, {@link Transfer#flow} is called when the target has caught up. */
+        boolean isWritable();
+
         void publish(SourceMessage message);
 
         /** @param isMultiple all earlier messages are acknowledged, too */
@@ -65,8 +68,13 @@ final class Transfer {
         flow();
     }
 
-    private void flow() {
-        while (!isBlocked && !isResting && !waiting.isEmpty() && (singly == 0 || unconfirmed.isEmpty())) {
+    /** Publishes what may be published now. */
+    void flow() {
+        while (!isBlocked
+                && !isResting
+                && !waiting.isEmpty()
+                && (singly == 0 || unconfirmed.isEmpty())
+                && ends.isWritable()) {
             long tag = waiting.firstKey();
             if (tag > lastPublishedTag) {
                 if (left == 0 || tag > stuckTag) {

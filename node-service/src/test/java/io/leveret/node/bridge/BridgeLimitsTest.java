@@ -43,6 +43,8 @@ class BridgeLimitsTest {
     @AutoClose
     private static ControlFixture node;
 
+    private static Path data;
+
     private String vhost;
 
     @AutoClose
@@ -52,6 +54,7 @@ class BridgeLimitsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
+        data = folder;
         node = new ControlFixture(folder, Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MESSAGE_BYTES_MAX)));
     }
 
@@ -191,6 +194,107 @@ class BridgeLimitsTest {
         put("/permissions/" + vhost + "/guest", Map.of("configure", ".*", "write", ".*", "read", ".*"));
 
         assertThat(take("to", 3)).containsExactly(0, 1, 2);
+    }
+
+    private void publishLarge(String queue, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            byte[] body = new byte[MESSAGE_BYTES_MAX];
+            body[0] = (byte) i;
+            channel.basicPublish("", queue, null, body);
+        }
+        channel.waitForConfirmsOrDie(60_000);
+    }
+
+    private static long spooled() {
+        String[] files = data.resolve("spool").toFile().list();
+        return files == null ? 0 : files.length;
+    }
+
+    @Test
+    void aShovelKeepsItsConsumerWhateverTheSizesOfTheMessages() throws Exception {
+        queue("from", Map.of("x-single-active-consumer", true), 0);
+        queue("to", Map.of(), 0);
+        shovel(remote(), uri("here"), Map.of("dest-queue", "to"));
+        soon().until(() -> status().path("state").asString("").equals("running"));
+        channel.basicConsume("from", true, new DefaultConsumer(channel));
+
+        for (int round = 0; round < 3; round++) {
+            publishLarge("from", 2);
+            queue("from", Map.of("x-single-active-consumer", true), 100);
+        }
+
+        soon().until(() -> channel.messageCount("to") == 306);
+    }
+
+    @Test
+    void whatDoesNotFitIntoMemoryWaitsOnDiskAndCostsNoDelivery() throws Exception {
+        queue("from", Map.of("x-queue-type", "quorum", "x-delivery-limit", 0), 0);
+        queue("to", Map.of("x-max-length", 0, "x-overflow", "reject-publish"), 0);
+        channel.queueBind("to", "amq.fanout", "");
+        publishLarge("from", 45);
+        shovel(remote(), uri("here"), Map.of("dest-exchange", "amq.fanout"));
+        awaitBlocked("is full");
+        soon().until(() -> spooled() >= 45 - 32);
+
+        queue("large", Map.of(), 0);
+        channel.queueBind("large", "amq.fanout", "");
+        channel.queueDelete("to");
+
+        assertThat(take("large", 45))
+                .containsExactlyElementsOf(IntStream.range(0, 45).boxed().toList());
+        soon().until(() -> spooled() == 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"here", "remote"})
+    void aShovelIntoAnAlarmSaysSoAndGivesItsMessagesBackWhenDeleted(String source) throws Exception {
+        queue("from", Map.of(), 0);
+        queue("to", Map.of(), 0);
+        publishLarge("from", 40);
+        node.connections().block("low on disk");
+        try {
+            shovel(uri(source), remote(), Map.of("dest-queue", "to"));
+            awaitBlocked("");
+
+            endBridges();
+
+            soon().until(() -> ready("from") == 40);
+            soon().until(() -> spooled() == 0);
+        } finally {
+            node.connections().unblock();
+        }
+    }
+
+    /** By a new connection, because one that has published is not read during an alarm. */
+    private long ready(String queue) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(remote());
+        try (Connection other = factory.newConnection()) {
+            return other.createChannel().messageCount(queue);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on-publish", "no-ack"})
+    void aShovelWithoutConfirmsSendsAllBeforeItDeletesItself(String mode) throws Exception {
+        queue("from", Map.of(), 0);
+        queue("to", Map.of(), 0);
+        publishLarge("from", 10);
+        shovel(remote(), remote(), Map.of("dest-queue", "to", "ack-mode", mode, "src-delete-after", "queue-length"));
+
+        assertThat(take("to", 10))
+                .containsExactlyElementsOf(IntStream.range(0, 10).boxed().toList());
+    }
+
+    /** Federation recognises a loop by this name. */
+    @Test
+    void theServerAnnouncesTheNameOfTheCluster() throws Exception {
+        put("/cluster-name", Map.of("name", "north"));
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri(remote());
+        try (Connection other = factory.newConnection()) {
+            assertThat(other.getServerProperties().get("cluster_name")).hasToString("north");
+        }
     }
 
     /** The listener of the fixture has the default limit, so it stands for a broker that allows more. */

@@ -8,15 +8,12 @@ class PrefetchBySizeTest {
     @Test
     void smallMessagesGetTheWholePrefetchAndLargeOnesLess() {
         PrefetchBySize prefetch = new PrefetchBySize(1_000);
-        assertThat(prefetch.current()).isEqualTo(50);
         prefetch.seen(100);
-        assertThat(prefetch.fitting()).isEqualTo(1_000);
-        prefetch.use(1_000);
+        assertThat(prefetch.fitting(PrefetchBySize.FIRST, 32 << 20)).isEqualTo(1_000);
         prefetch.seen(16 << 20);
-        assertThat(prefetch.fitting()).isEqualTo(2);
-        prefetch.use(2);
+        assertThat(prefetch.fitting(1_000, 32 << 20)).isEqualTo(2);
         prefetch.seen(15 << 20);
-        assertThat(prefetch.fitting())
+        assertThat(prefetch.fitting(2, 48 << 20))
                 .as("a small change is not worth a new consumer")
                 .isEqualTo(2);
     }

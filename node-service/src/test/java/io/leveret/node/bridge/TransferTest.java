@@ -18,6 +18,11 @@ class TransferTest {
 
     private final Transfer.Ends ends = new Transfer.Ends() {
         @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
         public void publish(SourceMessage message) {
             published.add(message);
         }

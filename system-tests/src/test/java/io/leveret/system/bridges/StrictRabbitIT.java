@@ -171,6 +171,22 @@ class StrictRabbitIT {
     }
 
     @Test
+    void aShovelMovesEachMessageOfAStreamOnce() throws Exception {
+        fill(rabbit, "log", Map.of("x-queue-type", "stream"), 300);
+        fill(leveret, "log", Map.of(), 0);
+        put(
+                leveret,
+                "parameters/shovel/" + vhost + "/log",
+                "{'value':{'src-uri':'" + plain(rabbit) + "','src-queue':'log','dest-uri':'amqp:///" + vhost
+                        + "','dest-queue':'log','src-consumer-args':{'x-stream-offset':'first'}}}");
+        awaitLength(leveret, "log", 300);
+
+        fill(rabbit, "log", Map.of("x-queue-type", "stream"), 7);
+
+        awaitLength(leveret, "log", 307);
+    }
+
+    @Test
     void whatCannotMoveKeepsTheMigrationOpen() throws Exception {
         fill(rabbit, "log", Map.of("x-queue-type", "stream"), 3);
         awaitLength(rabbit, "log", 3);

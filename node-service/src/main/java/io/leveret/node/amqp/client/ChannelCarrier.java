@@ -9,13 +9,16 @@ interface ChannelCarrier {
         void to(FrameSocket socket) throws IOException;
     }
 
-    /** Writes on the calling thread. A failure ends the connection. */
-    void write(Write write);
-
-    /** Writes in the order of the calls, without blocking. */
+    /** Writes in the order of the calls, without blocking. A failure ends the connection. */
     void writeLater(Write write);
 
     int frameMax();
+
+    /** Whether the broker has stopped reading because of an alarm. */
+    boolean isBlocked();
+
+    /** When the connection ends, what the broker has not read is discarded. */
+    void resetAtEnd();
 
     /** Frees the number of a channel that both sides have closed. */
     void forget(int number, ClientChannel channel);

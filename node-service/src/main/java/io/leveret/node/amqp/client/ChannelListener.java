@@ -1,13 +1,20 @@
 package io.leveret.node.amqp.client;
 
 import io.leveret.node.amqp.wire.Method;
-import io.leveret.node.broker.message.Message;
+import org.jspecify.annotations.Nullable;
 
 /** Hears what the broker sends unasked, on the thread that reads for all channels. It must not block. */
 public interface ChannelListener {
     ChannelListener NONE = new ChannelListener() {};
 
-    default void delivered(long tag, Message message, boolean isRedelivered) {}
+    /**
+     * A delivery begins. Only this method may block, while it has no room, and briefly enough for heartbeats.
+     *
+     * @return null if no room for its body has come: the connection is not read, and this is asked again
+     */
+    default @Nullable BodySink receive(Delivery delivery, byte[] properties) {
+        return BodySink.DISCARD;
+    }
 
     /** A delivery that this node cannot take. It stays unacknowledged. */
     default void skipped(long tag, String reason) {}
@@ -17,6 +24,9 @@ public interface ChannelListener {
 
     /** The broker accepts no publishes now (true), or accepts them again. */
     default void blocked(boolean isBlocked) {}
+
+    /** All publishes so far are written to the socket. On the thread that writes. */
+    default void sent() {}
 
     /** Not called after {@link ClientChannel#close}. Any thread. */
     default void ended(ClientException reason) {}

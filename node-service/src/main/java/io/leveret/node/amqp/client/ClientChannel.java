@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A channel to another broker. Any thread. */
@@ -40,6 +41,8 @@ public final class ClientChannel implements AutoCloseable {
 
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private @Nullable ClientException failure;
+    private final AtomicLong unsent = new AtomicLong();
+    private volatile boolean isAbandoned;
 
     /** The parts of a replication answer so far. The reader's thread. */
     private @Nullable ByteArrayOutputStream joined;
@@ -130,17 +133,37 @@ public final class ClientChannel implements AutoCloseable {
         return FrameEncoder.payloadBytesMax(connection.frameMax()) - BEFORE_PROPERTIES;
     }
 
-    /** Publishes as mandatory. Blocks while the broker does not read. Does nothing on a closed channel. */
-    public void publish(Message message) {
+    /** Publishes as mandatory, without blocking: the caller bounds {@link #unsentBytes}. Does nothing on a closed channel. */
+    public synchronized void publish(Message message) {
+        if (failure != null) {
+            return;
+        }
         Method method = new BasicMethod.Publish(message.exchange(), message.routingKey(), true, false);
-        connection.write(socket -> {
-            // Under the socket's lock, so that no content follows the close-ok of this channel.
-            synchronized (socket) {
-                if (isOpen()) {
-                    socket.write(number, method, message, connection.frameMax());
-                }
+        unsent.addAndGet(message.memoryBytes());
+        connection.writeLater(socket -> {
+            if (!isAbandoned) {
+                socket.write(number, method, message, connection.frameMax());
+            }
+            if (unsent.addAndGet(-message.memoryBytes()) == 0) {
+                listener.sent();
             }
         });
+    }
+
+    /** The size of the publishes that are not written to the socket yet. */
+    public long unsentBytes() {
+        return unsent.get();
+    }
+
+    /** Closes the channel, and withdraws its publishes as far as possible, because their source will deliver them again. */
+    public void abandon() {
+        isAbandoned = true;
+        if (connection.isBlocked()) {
+            connection.resetAtEnd();
+            beginClose();
+        } else {
+            close();
+        }
     }
 
     void blocked(boolean isBlocked) {

@@ -23,12 +23,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A connection to another broker. One thread reads, and calls the listeners of the channels. It never writes, because a
- * broker with an alarm stops reading: another thread writes heartbeats and requests. Any thread.
+ * broker with an alarm stops reading: another thread writes everything, so no caller blocks in a write. Any thread.
  */
 public final class ClientConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -44,6 +45,9 @@ public final class ClientConnection implements AutoCloseable {
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
     private final ChannelCarrier carrier = new Carrier();
     private final AtomicBoolean isBeating = new AtomicBoolean();
+    private volatile boolean isBlocked;
+    /** The channel whose content header was the last frame. The reader's thread. */
+    private @Nullable ClientChannel admitting;
 
     private ClientConnection(FrameSocket socket, Handshake.Agreed agreed, int messageBytesMax, NodeClock clock) {
         this.socket = socket;
@@ -122,8 +126,7 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     private final class Carrier implements ChannelCarrier {
-        @Override
-        public void write(Write write) {
+        private void write(Write write) {
             try {
                 write.to(socket);
             } catch (IOException e) {
@@ -134,6 +137,16 @@ public final class ClientConnection implements AutoCloseable {
         @Override
         public void writeLater(Write write) {
             writer.execute(() -> write(write));
+        }
+
+        @Override
+        public boolean isBlocked() {
+            return isBlocked;
+        }
+
+        @Override
+        public void resetAtEnd() {
+            write(FrameSocket::resetAtClose);
         }
 
         @Override
@@ -170,7 +183,12 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
+    /** @return false if the broker was silent */
     private boolean readSome(FrameDecoder decoder) throws IOException {
+        if (admitting != null && !admitting.content().admit()) {
+            return true;
+        }
+        admitting = null;
         try {
             socket.decodeNext(decoder);
             return true;
@@ -201,13 +219,17 @@ public final class ClientConnection implements AutoCloseable {
             } else if (method instanceof ConnectionMethod.CloseOk) {
                 end("the connection is closed");
             } else if (method instanceof ConnectionMethod.Blocked || method instanceof ConnectionMethod.Unblocked) {
-                channels.values().forEach(each -> each.blocked(method instanceof ConnectionMethod.Blocked));
+                isBlocked = method instanceof ConnectionMethod.Blocked;
+                channels.values().forEach(each -> each.blocked(isBlocked));
             }
         }
 
         @Override
         public void onHeader(int number, int classId, long bodySize, byte[] properties) {
-            on(number, channel -> channel.content().header(bodySize, properties));
+            on(number, channel -> {
+                channel.content().header(bodySize, properties);
+                admitting = channel;
+            });
         }
 
         @Override

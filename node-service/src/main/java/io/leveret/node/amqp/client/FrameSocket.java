@@ -17,7 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 
-/** A socket that carries frames. One thread reads; any thread may write or close. */
+/** A socket that carries frames. One thread reads, one writes, and any may close. */
 final class FrameSocket {
     /** RabbitMQ sends a content header whole, even if it is larger than the negotiated frame size. */
     static final int INCOMING_FRAME_BYTES_MAX = 4 << 20;
@@ -83,12 +83,12 @@ final class FrameSocket {
         return ByteBufUtil.getBytes(frame);
     }
 
-    synchronized void write(byte[] frames) throws IOException {
+    void write(byte[] frames) throws IOException {
         out.write(frames);
     }
 
     /** Blocks while the other side does not read. */
-    synchronized void write(int channel, Method method, Message message, int frameBytesMax) throws IOException {
+    void write(int channel, Method method, Message message, int frameBytesMax) throws IOException {
         byte[] body = message.body();
         int most = FrameEncoder.payloadBytesMax(frameBytesMax);
         ByteBuf frames = Unpooled.buffer(message.memoryBytes() - body.length + Math.min(most, body.length));
@@ -103,6 +103,11 @@ final class FrameSocket {
             frames.readBytes(out, frames.readableBytes()).clear();
             at += length;
         } while (at < body.length);
+    }
+
+    /** Lets {@link #close} reset the connection, instead of leaving unsent bytes to the kernel. */
+    void resetAtClose() throws IOException {
+        plain.setSoLinger(true, 0);
     }
 
     /** Closes the socket below TLS, whose own close would wait for a blocked writer. */

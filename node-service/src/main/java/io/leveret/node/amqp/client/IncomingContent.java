@@ -3,23 +3,27 @@ package io.leveret.node.amqp.client;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.FrameDecoder;
 import io.leveret.node.broker.message.FieldTableException;
-import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.message.PropertyIndex;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the content frames of one channel into messages. Only deliveries are kept. The reader's thread. */
+/** Passes the content of the deliveries of one channel to its listener, and skips other content. The reader's thread. */
 final class IncomingContent {
     private static final int PERSISTENT = 2;
 
     private final ChannelListener listener;
     private final int bytesMax;
     private BasicMethod.@Nullable Deliver delivery;
+    /** Null unless the listener has had no room for it yet. */
+    private @Nullable Header waiting;
     /** Null while content is skipped. */
-    private @Nullable Message message;
+    private @Nullable BodySink sink;
 
-    private int filled;
+    private int left;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Header(Delivery delivery, byte[] properties) {}
 
     IncomingContent(ChannelListener listener, int bytesMax) {
         this.listener = listener;
@@ -28,6 +32,7 @@ final class IncomingContent {
 
     void expect(BasicMethod.Deliver next) {
         delivery = next;
+        sink = null;
     }
 
     void header(long bodyBytes, byte[] properties) {
@@ -48,10 +53,31 @@ final class IncomingContent {
             return;
         }
         boolean isPersistent = index.octet(Property.DELIVERY_MODE) == PERSISTENT;
-        message = new Message(
-                current.exchange(), current.routingKey(), properties, new byte[(int) bodyBytes], isPersistent);
-        filled = 0;
-        deliverIfWhole(current, message);
+        delivery = null;
+        left = (int) bodyBytes;
+        waiting = new Header(
+                new Delivery(
+                        current.deliveryTag(),
+                        current.isRedelivered(),
+                        current.exchange(),
+                        current.routingKey(),
+                        left,
+                        isPersistent),
+                properties);
+    }
+
+    /** Follows each header. @return false if it must be called again before the next frame */
+    boolean admit() {
+        Header header = waiting;
+        if (header != null) {
+            sink = listener.receive(header.delivery(), header.properties());
+            if (sink == null) {
+                return false;
+            }
+            waiting = null;
+            completeIfWhole(sink);
+        }
+        return true;
     }
 
     private void skip(BasicMethod.Deliver current, String reason) {
@@ -60,24 +86,22 @@ final class IncomingContent {
     }
 
     void body(ByteBuf in, int start, int length) {
-        BasicMethod.Deliver current = delivery;
-        Message part = message;
-        if (current == null || part == null) {
+        BodySink current = sink;
+        if (current == null) {
             return;
         }
-        if (length > part.body().length - filled) {
+        if (length > left) {
             throw FrameDecoder.unexpectedBody(in.slice(start, length));
         }
-        in.getBytes(start, part.body(), filled, length);
-        filled += length;
-        deliverIfWhole(current, part);
+        current.write(in.array(), in.arrayOffset() + start, length);
+        left -= length;
+        completeIfWhole(current);
     }
 
-    private void deliverIfWhole(BasicMethod.Deliver current, Message part) {
-        if (filled == part.body().length) {
-            delivery = null;
-            message = null;
-            listener.delivered(current.deliveryTag(), part, current.isRedelivered());
+    private void completeIfWhole(BodySink current) {
+        if (left == 0) {
+            sink = null;
+            current.complete();
         }
     }
 }

@@ -10,6 +10,7 @@ import io.leveret.node.ControlFixture;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.SharedMetadata;
+import io.leveret.node.runtime.BytePool;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
@@ -65,7 +66,15 @@ class StaticShovelTest {
         metadata.apply(new ClusterCommand.NodeUp(store.localNode(), 1, store.storeId(), NodeRole.BROKER, Set.of()));
         Bridges bridges = new Bridges(
                 new Bridges.Dependencies(
-                        store, null, null, Integer.MAX_VALUE, loops.next(), new SystemClock(), new SecureRandomness()),
+                        store,
+                        null,
+                        null,
+                        Integer.MAX_VALUE,
+                        new BytePool(1 << 20),
+                        folder,
+                        loops.next(),
+                        new SystemClock(),
+                        new SecureRandomness()),
                 List.of(new StaticShovels(ShovelFile.read(file))));
         nodes.put(node, bridges);
         bridges.start();

@@ -1,0 +1,120 @@
+package io.leveret.node.bridge;
+
+import io.leveret.model.Causes;
+import io.leveret.node.amqp.client.Delivery;
+import io.leveret.node.broker.message.Message;
+import java.io.DataInputStream;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Temporary files for the deliveries of other brokers that do not fit into memory, one for each. They are never fsynced
+ * or recovered, because their sources still have the messages. Any thread. Bound: a tenth of the free disk space.
+ */
+final class Spool {
+    private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
+    private static final int PART_OF_DISK = 10;
+    private static final int BLOCK_BYTES = 4 << 10;
+
+    private final Path data;
+    private final Path folder;
+    /** Guarded by this. */
+    private long taken;
+
+    /** @param data the data directory */
+    Spool(Path data) {
+        this.data = data;
+        this.folder = data.resolve("spool");
+    }
+
+    /** Deletes what an earlier process has left. */
+    void clear() {
+        if (Files.isDirectory(folder)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+                files.forEach(Spool::delete);
+            } catch (IOException e) {
+                LOG.warn("cannot list the temporary files in {}: {}", folder, Causes.describe(e));
+            }
+        }
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("cannot delete the temporary file {}: {}", file, Causes.describe(e));
+        }
+    }
+
+    /** @return null while the spool is full */
+    @Nullable
+    Entry open(Delivery delivery, int propertyBytes) throws IOException {
+        long bytes = (long) BLOCK_BYTES + propertyBytes + delivery.bodyBytes();
+        if (!take(bytes, data.toFile().getUsableSpace())) {
+            return null;
+        }
+        try {
+            return new Entry(
+                    delivery, propertyBytes, bytes, Files.createTempFile(Files.createDirectories(folder), "", ""));
+        } catch (IOException e) {
+            release(bytes);
+            throw e;
+        }
+    }
+
+    private synchronized boolean take(long bytes, long usable) {
+        boolean fits = taken + bytes <= (taken + usable) / PART_OF_DISK;
+        taken += fits ? bytes : 0;
+        return fits;
+    }
+
+    private synchronized void release(long bytes) {
+        taken -= bytes;
+    }
+
+    /** The properties and the body of one delivery. One thread at a time. */
+    final class Entry {
+        final Delivery delivery;
+        final int propertyBytes;
+        private final long bytes;
+        private final Path file;
+
+        private Entry(Delivery delivery, int propertyBytes, long bytes, Path file) {
+            this.delivery = delivery;
+            this.propertyBytes = propertyBytes;
+            this.bytes = bytes;
+            this.file = file;
+        }
+
+        void append(byte[] part, int offset, int length) throws IOException {
+            try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
+                out.write(part, offset, length);
+            }
+        }
+
+        Message read() throws IOException {
+            byte[] properties = new byte[propertyBytes];
+            byte[] body = new byte[delivery.bodyBytes()];
+            // A channel would keep a direct buffer of the body's size for this thread.
+            try (DataInputStream in = new DataInputStream(new FileInputStream(file.toFile()))) {
+                in.readFully(properties);
+                in.readFully(body);
+            }
+            return delivery.message(properties, body);
+        }
+
+        /** Called once. */
+        void delete() {
+            Spool.delete(file);
+            release(bytes);
+        }
+    }
+}
