@@ -66,7 +66,7 @@ final class LocalCluster {
         out.println(
                 "Leveret runs: " + folder.brokers().size() + " nodes and the admin. Data and logs: " + folder.path());
         nodes.forEach(this::describe);
-        warnOfTwo();
+        warnOfTwo(nodes.size());
         drained.forEach(each -> out.println(
                 "  " + each + " is drained, and refuses clients until 'bin/leveretctl -n " + each + " revive'"));
         out.print("""
@@ -111,14 +111,14 @@ final class LocalCluster {
         LocalNode node = new Membership(folder, processes, launcher(), out).add(isWitness);
         out.println(node + " has joined the cluster");
         describe(node);
-        warnOfTwo();
+        warnOfTwo(members());
     }
 
     void remove(String name, boolean isForced) throws IOException {
         LocalNode node = folder.member(name);
         new Membership(folder, processes, launcher(), out).remove(node, isForced);
         out.println(node + " has left the cluster, and its data is deleted");
-        warnOfTwo();
+        warnOfTwo(members());
     }
 
     /** Succeeds when nothing runs, because scripts clean up with it. */
@@ -209,8 +209,26 @@ final class LocalCluster {
                 + (folder.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
     }
 
-    private void warnOfTwo() throws IOException {
-        if (folder.nodes().size() == 2) {
+    /** Asks the cluster, because a forgotten node keeps its folder. Zero if no node answers. */
+    private long members() throws IOException {
+        Launcher launcher = launcher();
+        for (LocalNode each : folder.nodes()) {
+            if (launcher.isReady(each)) {
+                return membersIn(launcher.ctl(each, "cluster_status").text());
+            }
+        }
+        return 0;
+    }
+
+    static long membersIn(String clusterStatus) {
+        return clusterStatus
+                .lines()
+                .filter(line -> line.matches("Node: \\S+, state: .*"))
+                .count();
+    }
+
+    private void warnOfTwo(long members) {
+        if (members == 2) {
             out.println("  A cluster of two stops when either node does."
                     + " 'bin/leveret add --witness' prevents that: see" + " docs/operating/clustering.md");
         }

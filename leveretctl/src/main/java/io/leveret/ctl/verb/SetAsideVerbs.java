@@ -82,8 +82,9 @@ final class SetAsideVerbs {
 
     /** What an operator does about the messages that a node has set aside. */
     static String advice(String node) {
-        return "Run 'leveretctl -n " + node
-                + " restore_set_aside --all' to bring them back, or discard_set_aside to delete them";
+        return "Run 'leveretctl -n " + node + " list_set_aside' and check each queue first: a restore duplicates the"
+                + " messages of a mirrored queue that lost nothing. Then use restore_set_aside ID for what is missing,"
+                + " and discard_set_aside ID for the rest";
     }
 
     private static void list(Call call) {

@@ -41,7 +41,8 @@ class MemberVerbsTest extends CtlTest {
             assertThat(run(command).out())
                     .contains(
                             "Set aside 200 messages of queue 'orders' in vhost '/' (id a1)",
-                            "restore_set_aside --all",
+                            "list_set_aside' and check each queue first",
+                            "duplicates the messages of a mirrored queue",
                             "start_app");
             Run forced =
                     run(Stream.concat(Stream.of(command), Stream.of("--force")).toArray(String[]::new));

@@ -89,8 +89,11 @@ class SetAsideVerbsTest extends CtlTest {
                         "Node: a",
                         "\n  has set aside 200 messages of queue 'x\\x0ay' in vhost '/' (id a1)\n",
                         "2 more queues",
-                        "leveretctl -n a restore_set_aside --all",
+                        "leveretctl -n a list_set_aside",
+                        "duplicates the messages of a mirrored queue",
+                        "restore_set_aside ID",
                         "Node: b")
+                .doesNotContain("--all")
                 .containsOnlyOnce("discard_set_aside");
     }
 
