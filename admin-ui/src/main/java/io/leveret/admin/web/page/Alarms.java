@@ -12,7 +12,7 @@ import java.util.List;
 /** Alarms and pauses of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
 public final class Alarms {
     private static final String LAST_RESORT =
-            "Only if the others are permanently lost, run leveretctl stop_app, force_boot "
+            "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "
                     + "and start_app on one node: see docs/operating/recovery.md.";
 
     private Alarms() {}

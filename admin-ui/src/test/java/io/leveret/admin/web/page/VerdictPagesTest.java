@@ -83,8 +83,8 @@ class VerdictPagesTest extends WithoutBrowserTest {
                         "1,000 messages of queue &#39;&lt;b&gt;q1&#39; in virtual host &#39;hidden&#39;",
                         "id9",
                         "2 more queues",
-                        "leveretctl -n rabbit2@localhost restore_set_aside --all",
-                        "leveretctl -n rabbit2@localhost discard_set_aside --all");
+                        "leveretctl -n rabbit2@localhost restore_set_aside ID",
+                        "leveretctl -n rabbit2@localhost discard_set_aside ID");
         logIn("pol", "pw");
         assertThat(get("/").body()).contains("id=\"totals\"").doesNotContain("set aside", "q1&#39;");
     }
