@@ -151,7 +151,7 @@ class HostileInputIT {
         refused("GET", "/api/exchanges?columns=.", "", "names no field");
         refused("GET", "/api/exchanges?columns=%FF", "", "the query cannot be read");
         refused("PUT", "/api/vhosts/v", "{'description':'\u00ff'}", "not UTF-8");
-        refused("POST", "/api/definitions", "{'queues':'text'}", "must be a list");
+        refused("POST", "/api/definitions", "{'queues':'text'}", "must be a JSON array");
         refused("PUT", "/api/global-parameters/g", "{'value':'" + "v".repeat(3 << 20) + "'}", "too large");
         refused("PUT", "/api/queues/%2F/q", "{'a':[" + "{},".repeat(2_000_000) + "]}", "values");
     }
