@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +188,32 @@ class EveryWayInTest {
         assertThat(traces.get(0).getProperties().getHeaders().get("routed_queues"))
                 .hasToString("[" + key + "]");
         assertThat(bridges()).allMatch(each -> each.progress().unroutable() == 0);
+    }
+
+    @Test
+    void aShovelThatMovesTracesDoesNotFeedItself() throws Exception {
+        List<Delivery> traces = traces();
+        watcher.queueDeclare("tapped", true, false, false, null);
+        watcher.queueBind("tapped", TRACE, "publish.#");
+        Map<String, Object> shovel = Map.of(
+                "src-uri",
+                "amqp:///" + vhost,
+                "src-queue",
+                "tapped",
+                "dest-uri",
+                "amqp:///" + vhost,
+                "dest-queue",
+                "kept");
+        put("/parameters/shovel/" + vhost + "/s", Map.of("value", shovel));
+
+        for (int count = 1; count <= 2; count++) {
+            int expected = count;
+            watcher.basicPublish("amq.direct", "", null, ("m" + count).getBytes(UTF_8));
+            soon().until(() ->
+                    bridges().stream().anyMatch(each -> each.progress().moved() >= expected));
+            soon().until(() -> traces.stream().anyMatch(each -> text(each).equals("m" + expected)));
+        }
+        assertThat(traces).map(each -> text(each)).containsExactly("m1", "m2");
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -51,6 +52,14 @@ public final class Firehose {
                 Stream.concat(queues, routed.replies().stream().map(ReplyAddress::name))
                         .toList());
         trace(message, "publish." + message.exchange(), headers);
+    }
+
+    /** By its headers, because a shovel may have changed its exchange. */
+    static boolean isTrace(Message message) {
+        return MessageProperties.of(message)
+                .headers()
+                .keySet()
+                .containsAll(List.of("exchange_name", "routing_keys", "vhost", "channel"));
     }
 
     /** A client gets a message from this queue. */

@@ -164,7 +164,8 @@ public final class PublishPath {
         if (way.has(Rule.STATISTICS)) {
             requireNonNull(author).counts.published(vhost, message.exchange(), queues.size());
         }
-        if (way.has(Rule.TRACING) && firehose.isOn()) {
+        // A shovel that moves traces within their vhost would otherwise feed itself.
+        if (way.has(Rule.TRACING) && firehose.isOn() && !(way == WayIn.BRIDGE && Firehose.isTrace(message))) {
             firehose.published(requireNonNull(author).tap.get(), routed);
         }
         for (int i = 0; i < queues.size(); i++) {
