@@ -201,7 +201,8 @@ final class ClusterEvents {
                 found.computeIfAbsent(new Key(ClusterEvent.SYNC, each.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
-            if (!each.isAbandoned() && before.isAbandoned(each.node())) {
+            // A former mirror is merged at once, while the messages may be on the former leader.
+            if (before.isAbandoned(each.node()) && after.abandoned().isEmpty()) {
                 found.computeIfAbsent(new Key(ClusterEvent.MERGE, each.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.MERGED);
             }

@@ -64,6 +64,32 @@ class ClusterEventsTest {
     }
 
     @Test
+    void olderMessagesAreBackOnlyWithTheLastReplicaThatMayHaveThem() {
+        QueueName queue = declare("v", "q", true, A);
+        for (NodeName mirror : List.of(B, C)) {
+            apply(new ClusterCommand.AddReplica(List.of(new ClusterCommand.AddReplica.Step(
+                    placement(queue).incarnation(), mirror, placement(queue).version()))));
+        }
+        apply(new ClusterCommand.NodeDown(A, 1));
+        merge(queue, C);
+        assertThat(reported).extracting(Event::kind).doesNotContain(ClusterEvent.MERGE);
+
+        up(A, 1);
+        merge(queue, A);
+        assertThat(reported)
+                .filteredOn(each -> each.kind() == ClusterEvent.MERGE)
+                .extracting(Event::node)
+                .containsExactly(A);
+    }
+
+    private void merge(QueueName name, NodeName node) {
+        QueuePlacement queue = placement(name);
+        apply(new ClusterCommand.MergeDone(
+                List.of(new ClusterCommand.MergeDone.Step(queue.incarnation(), node, queue.epoch(), queue.version()))));
+        pause();
+    }
+
+    @Test
     void temporaryAndDeletedQueuesMakeNoEvent() {
         declare("v", "reply", false, A, B);
         QueueName brief = declare("v", "brief", true, B);
