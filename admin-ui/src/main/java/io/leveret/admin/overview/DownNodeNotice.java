@@ -51,7 +51,7 @@ public record DownNodeNotice(String name, String since, String held) {
                 .filter(queue -> node.name().equals(queue.queue().leader()))
                 .mapToLong(QueueSafety::count)
                 .sum();
-        return (led == null ? "" : "It led " + Formats.count(led, "queue") + ". ")
+        return (led == null || led == 0 ? "" : "It led " + Formats.count(led, "queue") + ". ")
                 + "It has replicas of " + Formats.count((long) node.leaders() + node.mirrors(), "queue") + "."
                 + (waiting == 0
                         ? ""

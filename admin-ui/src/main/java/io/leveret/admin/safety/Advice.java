@@ -114,7 +114,7 @@ public final class Advice {
                 case ReplicaView.State.NOT_SYNCHRONISED:
                     return safety.reason() == SafetyReason.SYNCING
                             ? "Wait for a mirror to be in sync."
-                            : "ha-sync-mode is manual: synchronise it.";
+                            : "Synchronise it: ha-sync-mode is manual, or its synchronisation was cancelled.";
                 case ReplicaView.State.BROKEN:
                     return "The replica on " + node + " is broken" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.DOWN:

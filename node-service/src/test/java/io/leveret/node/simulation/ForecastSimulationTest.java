@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.WhatIf.Effect;
+import io.leveret.model.definition.HaMode;
 import io.leveret.model.view.SafetyView;
 import io.leveret.model.view.Verdict;
 import io.leveret.node.broker.message.MessageId;
@@ -127,19 +128,26 @@ class ForecastSimulationTest {
                 assertThat(preview.beginsToNack()).as("begins to nack").isEqualTo(isNackingAtOnce || isNacking());
             }
             if (!preview.staysUnsynchronised()) {
-                assertThat(queue().inSync())
-                        .containsAll(preview.target().stream()
-                                .filter(image()::isLive)
-                                .toList());
+                assertReaches(
+                        queue().inSync(),
+                        preview.target().stream().filter(image()::isLive).toList());
                 assertThat(queue().leader()).isEqualTo(preview.target().get(0));
             }
-            assertThat(queue().nodes()).containsAll(preview.target());
+            assertReaches(queue().nodes(), preview.target());
             outcomes.add(
                     !preview.staysUnsynchronised()
                             ? "policy: in sync"
-                            : new Safety(image()).of(queue()).needsManualSync()
+                            : new Safety(image()).of(queue()).hasUnsynchronisedMirror()
                                     ? "policy: stays unsynchronised"
                                     : "policy: in sync, despite a warning");
+        }
+
+        /** With {@code exactly}, the mirror that is synchronised first stays, whichever it is. */
+        private void assertReaches(List<NodeName> nodes, List<NodeName> target) {
+            assertThat(nodes).hasSizeGreaterThanOrEqualTo(target.size());
+            if (policies.policy() == null || policies.policy().mode() != HaMode.EXACTLY) {
+                assertThat(nodes).containsAll(target);
+            }
         }
 
         private void drainLeader() {

@@ -443,7 +443,7 @@ final class SimulatedCluster {
             node.inBatch(() -> coverage.purged += replica.queue.purge());
         } else if (random.nextInt(3) == 0) {
             node.inBatch(() -> replica.leader.synchronise());
-        } else if (random.nextInt(3) == 0) {
+        } else if (random.nextInt(3) == 0 && role != Role.FORECAST) { // a forecast does not know of a cancellation
             node.inBatch(() -> replica.leader.cancelSynchronise());
         }
     }

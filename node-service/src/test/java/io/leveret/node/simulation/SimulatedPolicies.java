@@ -63,7 +63,8 @@ final class SimulatedPolicies {
         cluster.configure(policy == null ? 1 : policy.minInSync(), policy == null || policy.isSyncAutomatic());
     }
 
-    private @Nullable MirroringPolicy policy() {
+    @Nullable
+    MirroringPolicy policy() {
         ClusterImage image = cluster.metadata.newest();
         return new ClusterEdit(image, image.index()).mirroring(SimulatedCluster.QUEUE);
     }

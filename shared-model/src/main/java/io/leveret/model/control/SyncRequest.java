@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects among the queues whose mirrors wait for a manual synchronisation.
+ * Selects among the queues that have an unsynchronised mirror.
  *
  * @param vhost null for all
  * @param policy the policy that applies to them; null for any

@@ -2,9 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.PlacementEdit.Cause;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,43 +10,41 @@ import org.jspecify.annotations.Nullable;
  * So a question about one queue does not cost an image of all. Pure. One thread.
  */
 public final class TrialDeparture {
+    private final List<NodeName> nodes;
     private final Cause cause;
-
-    /** For each departure in turn, an edit in which that node and the earlier ones are down. */
-    private final Map<NodeName, ClusterEdit> steps = new LinkedHashMap<>();
-
-    private final ClusterImage nodesAfter;
+    private final ClusterEdit edit;
 
     /** @param nodes those that are down already are ignored */
     public TrialDeparture(ClusterImage image, List<NodeName> nodes, boolean isStop) {
+        this.nodes = nodes.stream().filter(image::isLive).toList();
         this.cause = isStop ? Cause.STOP : Cause.FAILURE;
-        ClusterImage last = image;
-        for (NodeName name : nodes) {
-            ClusterNode node = last.node(name);
-            if (node != null && node.isLive()) {
-                ClusterEdit edit = new ClusterEdit(last, last.index() + 1);
+        this.edit = new ClusterEdit(image, image.index() + 1);
+        for (ClusterNode node : image.nodes().values()) {
+            if (this.nodes.contains(node.name())) {
                 edit.put(node.withLive(false));
-                steps.put(name, edit);
-                last = edit.image();
             }
         }
-        this.nodesAfter = last;
     }
 
     /** An image in which the nodes are down. Its placements are the former ones: ask {@link #after} for each. */
     public ClusterImage nodesAfter() {
-        return nodesAfter;
+        return edit.image();
     }
 
-    /** Null if the queue would be deleted. */
+    /**
+     * Null if the queue would be deleted. The cluster may notice the nodes in any order. This takes the worst, in which the
+     * leader goes last and finds no mirror to wait for it.
+     */
     public @Nullable QueuePlacement after(QueuePlacement queue) {
+        NodeName leader = queue.leader();
         QueuePlacement placement = queue;
-        for (Map.Entry<NodeName, ClusterEdit> step : steps.entrySet()) {
-            placement = NodeRules.afterDown(step.getValue(), placement, step.getKey(), cause);
-            if (placement == null) {
-                return null;
+        for (NodeName node : nodes) {
+            if (placement != null && !node.equals(leader)) {
+                placement = NodeRules.afterDown(edit, placement, node, cause);
             }
         }
-        return placement;
+        return placement != null && leader != null && nodes.contains(leader)
+                ? NodeRules.afterDown(edit, placement, leader, cause)
+                : placement;
     }
 }

@@ -35,9 +35,9 @@ public record QueueCondition(
         return liveInSync() < 2 && isMirrored();
     }
 
-    /** Whether a running mirror stays without the backlog until an operator synchronises it. */
-    public boolean needsManualSync() {
-        return placement.leader() != null && !isSyncAutomatic() && unsynchronised(placement.nodes()) > 0;
+    /** Whether a running mirror lacks some of the leader's messages. */
+    public boolean hasUnsynchronisedMirror() {
+        return placement.leader() != null && unsynchronised(placement.nodes()) > 0;
     }
 
     /** Without a mirroring policy it is, so that the last mirrors can be dropped. */

@@ -20,6 +20,8 @@ public final class QueueVerdicts {
     public enum LeaderState {
         SERVING,
         SYNCHRONISING,
+        /** A mirror lacks messages and is not getting them, as after {@code cancel_sync_queue}. */
+        NOT_SYNCHRONISING,
         BROKEN
     }
 
@@ -44,8 +46,13 @@ public final class QueueVerdicts {
         losses.forEach((node, loss) -> ifLost.put(node.value(), loss.effectOn(queue)));
         ifLost.values().removeIf(Effect.NONE::equals);
         Effect worst = ifLost.values().stream().min(Effect::compareTo).orElse(Effect.NONE);
-        return SafetyView.of(
-                reason(queue, leader, worst), ifLost, queue.needsManualSync() && leader == LeaderState.SERVING);
+        return SafetyView.of(reason(queue, leader, worst), ifLost, needsSync(queue, leader));
+    }
+
+    private static boolean needsSync(QueueCondition queue, LeaderState leader) {
+        return queue.hasUnsynchronisedMirror()
+                && (leader == LeaderState.NOT_SYNCHRONISING
+                        || (leader == LeaderState.SERVING && !queue.isSyncAutomatic()));
     }
 
     private SafetyReason reason(QueueCondition queue, LeaderState leader, Effect worst) {
@@ -83,8 +90,6 @@ public final class QueueVerdicts {
         if (!queue.hasLiveMirror()) {
             return SafetyReason.MIRRORS_AWAY;
         }
-        return queue.isSyncAutomatic() || leader == LeaderState.SYNCHRONISING
-                ? SafetyReason.SYNCING
-                : SafetyReason.NOT_SYNCHRONISED;
+        return needsSync(queue, leader) ? SafetyReason.NOT_SYNCHRONISED : SafetyReason.SYNCING;
     }
 }

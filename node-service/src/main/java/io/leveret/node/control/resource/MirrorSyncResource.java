@@ -61,7 +61,7 @@ public final class MirrorSyncResource {
     private static Stream<QueueCondition> waiting(
             ClusterImage image, Stream<QueuePlacement> queues, SyncRequest request) {
         return queues.map(new Safety(image)::of)
-                .filter(each -> each.needsManualSync()
+                .filter(each -> each.hasUnsynchronisedMirror()
                         && request.includes(
                                 each.placement().queue().vhost().value(),
                                 each.policy().policy()));

@@ -243,9 +243,18 @@ public final class QueueViews {
                         switch (state) {
                             case "down" -> LeaderState.BROKEN;
                             case "syncing" -> LeaderState.SYNCHRONISING;
-                            default -> LeaderState.SERVING;
+                            default ->
+                                isAnyMirrorIdle(placement, progress)
+                                        ? LeaderState.NOT_SYNCHRONISING
+                                        : LeaderState.SERVING;
                         }),
                 replicas);
+    }
+
+    private static boolean isAnyMirrorIdle(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
+        return progress.entrySet().stream()
+                .anyMatch(each -> !placement.isInSync(each.getKey())
+                        && Objects.requireNonNullElse(each.getValue().behind(), 0L) > 0);
     }
 
     private ReplicaView replica(

@@ -61,6 +61,11 @@ class ForecastTest {
         assertThat(reason()).isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.policy(Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
         assertThat(reason()).isEqualTo(SafetyReason.SYNCING);
+        assertThat(new QueueVerdicts(s.image, VOTERS, true)
+                        .of(condition(), LeaderState.NOT_SYNCHRONISING)
+                        .knownReason())
+                .as("after cancel_sync_queue")
+                .isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.join("q", "b");
         assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
         assertThat(new QueueVerdicts(s.image, VOTERS, false)
@@ -164,6 +169,16 @@ class ForecastTest {
         assertThat(without(Departure.STOP, "a").mirrorCritical()).hasSize(1);
         s.merged("q", "a");
         assertThat(without(Departure.STOP, "a").mirrorCritical()).isEmpty();
+    }
+
+    @Test
+    void theOrderOfTheNamesDoesNotMakeTheForecastMoreHopeful() {
+        s.policy(Map.of("ha-mode", "all", "ha-promote-on-failure", "when-synced"));
+        s.declare("q", false, "a");
+        s.add("q", "b");
+        assertThat(without(Departure.LOSS, "a").effectOn(condition())).isEqualTo(Effect.STOPS);
+        assertThat(without(Departure.LOSS, "a", "b").effectOn(condition())).isEqualTo(Effect.DELETED);
+        assertThat(without(Departure.LOSS, "b", "a").effectOn(condition())).isEqualTo(Effect.DELETED);
     }
 
     @Test
