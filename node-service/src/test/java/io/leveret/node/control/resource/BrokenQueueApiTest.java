@@ -31,10 +31,12 @@ class BrokenQueueApiTest {
                     .contains("\"state\":\"down\"")
                     .contains("\"role\":\"leader\",\"state\":\"broken\"")
                     .contains("\"reason\":\"queue 'bad' in vhost '/' is out of service on node 'rabbit1@localhost'")
+                    .contains("\"verdict\":\"down\",\"reason\":\"leader_broken\"")
                     .contains("broken by the test"));
             assertThat(node.get("/queues/%2F/good").body())
                     .contains("\"state\":\"running\"")
-                    .doesNotContain("reason");
+                    .contains("\"reason\":\"one_node\"")
+                    .containsOnlyOnce("reason");
         }
     }
 }
