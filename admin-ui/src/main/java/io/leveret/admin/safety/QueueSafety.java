@@ -105,9 +105,16 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return messagesOn().isEmpty() ? EnumSet.of(reason()) : EnumSet.of(reason(), SafetyReason.MESSAGES_AWAY);
     }
 
-    /** Whether the node's forecasts hold: it has made them, and has counted on no node that does not serve. */
+    /**
+     * Whether the node has made forecasts, and for the same running nodes that the admin sees. Either may learn of a loss some
+     * seconds before the other.
+     */
     public boolean hasForecast() {
-        return told() != null && !hasSilentReplica();
+        return told() != null
+                && !hasSilentReplica()
+                && reason() != SafetyReason.NO_SPARE_NODE
+                && recorded(queue).stream()
+                        .allMatch(each -> each.isRunning() || cluster.down().contains(each.node()));
     }
 
     private boolean hasSilentReplica() {

@@ -65,6 +65,15 @@ class QueueSafetyTest {
     }
 
     @Test
+    void aForecastDoesNotHoldWhileTheAdminTakesADeadNodeForRunning() {
+        ReplicaView down =
+                new ReplicaView(N2, ReplicaView.MIRROR, ReplicaView.State.DOWN, false, false, null, null, null, null);
+        QueueView queue = Samples.queue("q", 5, List.of(Samples.leader(N1), down), "ha");
+        assertThat(QueueSafety.of(queue, WELL).hasForecast()).isFalse();
+        assertThat(QueueSafety.of(queue, running(N1, N3)).hasForecast()).isTrue();
+    }
+
+    @Test
     void aSurvivorThatWasForcedToGoOnIsNotPaused() {
         assertThat(QueueSafety.of(ON_ALL, running(N1)).verdict()).isEqualTo(Verdict.AT_RISK);
     }
