@@ -342,9 +342,10 @@ public final class Cluster extends BrokerCluster {
         environment.put("LEVERET_SECRET_FILE", secret.toString());
         run(name, command, environment);
         if (!programs.equals(HOME)) {
-            // Releases up to 1.0.0 log routine failures of Ratis and Hazelcast as errors.
-            ErrorLines.expect(" ERROR " + process(name).pid()
-                    + " .*(ServerNotReadyException|c.h.i.c.i.operations|InboundResponseHandler)");
+            // Releases up to 1.0.0 log routine failures of Ratis and Hazelcast as errors, and close H2 too early.
+            ErrorLines.expect(
+                    " ERROR " + process(name).pid()
+                            + " .*(ServerNotReadyException|c.h.i.c.i.operations|InboundResponseHandler|Database is already closed)");
         }
     }
 
