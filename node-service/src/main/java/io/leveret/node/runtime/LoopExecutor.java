@@ -48,7 +48,7 @@ final class LoopExecutor implements SerialExecutor {
 
     /**
      * The loops of a group stop one after the other. A running loop may still send tasks to a stopped one, and these
-     * are dropped.
+     * are dropped, like those that the last tasks of a stopping loop submit.
      */
     private void rethrowUnlessStopping(RejectedExecutionException rejected) {
         if (!loop.isShuttingDown()) {
@@ -62,7 +62,11 @@ final class LoopExecutor implements SerialExecutor {
         endOfBatch.add(task);
         if (!isEndAnnounced) {
             isEndAnnounced = true;
-            ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endBatch);
+            try {
+                ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endBatch);
+            } catch (RejectedExecutionException e) {
+                rethrowUnlessStopping(e);
+            }
         }
     }
 

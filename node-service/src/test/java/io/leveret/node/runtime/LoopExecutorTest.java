@@ -40,6 +40,19 @@ class LoopExecutorTest {
     }
 
     @Test
+    void theLastTaskOfAStoppingLoopMayAskForTheEndOfItsBatch() {
+        one.execute(this::keepBusy);
+
+        loops.close();
+
+        assertThat(faults).isEmpty();
+    }
+
+    private void keepBusy() {
+        one.atEndOfBatch(() -> one.execute(this::keepBusy));
+    }
+
+    @Test
     void theEndOfABatchRunsOnceAfterTheBatch() {
         one.execute(() -> {
             one.atEndOfBatch(() -> {
