@@ -15,14 +15,12 @@ import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
 import io.leveret.node.cluster.progress.ProgressExchange;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
-import io.leveret.node.cluster.raft.Rejoin;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.control.definitions.StartDefinitions;
 import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.coordination.MetadataBarrier;
 import io.leveret.node.coordination.SeenProcesses;
 import io.leveret.node.journal.FileJournal;
@@ -121,6 +119,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private final ControlScope control;
     private final NodeIdentity identity;
     private final EventLoops loops;
+    private final MajorityFinder others;
     private final ForceBootWatch forceBoots;
     private final ProgressExchange progress;
     private final SetAside setAside;
@@ -147,6 +146,7 @@ final class Broker implements MemberCommands.OpenBroker {
         this.setAside = setAside;
         this.pauses = pauses;
         this.faults = faults;
+        this.others = new MajorityFinder(config, clock, randomness);
         boolean isComplete = false;
         try {
             loops = open(new EventLoops(config.limits().eventLoops(), faults));
@@ -215,7 +215,7 @@ final class Broker implements MemberCommands.OpenBroker {
                 && heldAtStart().values().stream().anyMatch(each -> each > 0)) {
             storedAtStart = StoredMetadata.read(settings.metadata(data.path()));
         }
-        MajorityFinder others = new MajorityFinder(config, clock, randomness);
+
         return new ForceBootWatch(store, replicas.found(), settings.roster(), settings.metadata(data.path()), others);
     }
 
@@ -343,7 +343,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
         }
         replicas.deliveredAtStop().takeFrom(data.path());
-        boolean isReturning = new Rejoin(settings.metadata(data.path())).isReturning();
+        boolean isReturning = settings.metadata(data.path()).state().isReturning();
         forceBoots.bringUp(
                 () -> replicas.sortOut(storedAtStart, isReturning, setAside),
                 () -> await(replicas.start(), "the cluster to record this node as up"),
@@ -362,11 +362,7 @@ final class Broker implements MemberCommands.OpenBroker {
     /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */
     Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
         keepFeatures();
-        return new ClusterLeave(
-                        store,
-                        replicas,
-                        new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired()),
-                        abandoned)
+        return new ClusterLeave(store, replicas, others.client(), abandoned)
                 .run(() -> startReplicas(meetCluster()), within);
     }
 

@@ -4,7 +4,6 @@ import io.leveret.model.MemberAddress;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.TlsConfig;
 import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.membership.Member;
 import io.leveret.node.cluster.membership.MembershipSettings;
@@ -12,6 +11,7 @@ import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.peer.PeerConfig;
 import io.leveret.node.cluster.peer.PeerTls;
 import io.leveret.node.cluster.placement.DeclarationPlacement;
+import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.replication.ReplicationSettings;
@@ -52,11 +52,11 @@ public record PartSettings(
             throws IOException {
         // Whatever opens the data comes here first.
         new FeatureFile(data).check();
-        Roster roster = new RosterFile(data).read().orElse(new Roster(Roster.NO_ID, config.members()));
+        Roster roster = MemberFiles.in(data).roster().orElse(new Roster(Roster.NO_ID, config.members()));
         if (!roster.has(config.nodeName())) {
             throw new IOException(
                     "the data in " + data + " does not belong to " + config.nodeName() + ", but to one of "
-                            + roster.members().stream().map(MemberAddress::name).toList()
+                            + roster.names()
                             + ". Give the node its former name, or an empty data directory");
         }
         return new PartSettings(config, roster.with(config.self()), version, tls);

@@ -2,15 +2,12 @@ package io.leveret.node.lifecycle;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.discovery.RosterFile;
-import io.leveret.node.cluster.discovery.RosterKeeper;
 import io.leveret.node.cluster.membership.HazelcastMembership;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.progress.ProgressExchange;
 import io.leveret.node.cluster.raft.BootCheck;
-import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.Renaming;
 import io.leveret.node.config.PartSettings;
@@ -76,34 +73,28 @@ public record ClusterConnector(
         }
         StartWait wait = new StartWait(aborted);
         wait.until(
-                caughtUp, () -> "the metadata of a majority; Raft leader: " + leader() + ", voters: " + store.voters());
-        while (!settings.config()
-                .self()
-                .equals(store.cluster().addresses().get(settings.config().nodeName()))) {
+                caughtUp,
+                () -> "the metadata of a majority; Raft leader: " + Objects.toString(store.raftLeader(), "none")
+                        + ", voters: " + store.voters());
+        MemberAddress self = settings.config().self();
+        while (!self.equals(store.cluster().addresses().get(self.name()))) {
             List<MemberAddress> voters = roster.members().stream()
                     .filter(each -> store.voters().contains(each.name()))
                     .toList();
             wait.until(
-                    store.propose(new ClusterCommand.PutAddress(
-                                    settings.config().self(), voters))
-                            .handle((outcome, failure) -> true),
+                    store.propose(new ClusterCommand.PutAddress(self, voters)).handle((outcome, failure) -> true),
                     () -> "the cluster to record this node's address");
         }
-        Renaming.finish(MetadataFolder.in(data.path()), store, aborted);
-        opened.add(new RosterKeeper(store, new RosterFile(data.path()), roster.clusterId(), this::linkTo, faults));
+        Renaming.finish(data.files(), store, aborted);
+        opened.add(new RosterKeeper(store, data.files(), roster.clusterId(), this::linkTo, faults));
         wait.until(progress.confirmed(), () -> "links to a majority that has the same metadata as this node");
         return seen;
     }
 
     private void linkTo(Roster roster) {
-        transport.members(roster.members().stream()
-                .filter(each -> !each.name().equals(settings.config().nodeName()))
+        transport.members(roster.without(settings.config().nodeName()).members().stream()
                 .collect(Collectors.toMap(
                         MemberAddress::name,
                         each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
-    }
-
-    private String leader() {
-        return Objects.toString(store.raftLeader(), "none");
     }
 }

@@ -2,17 +2,16 @@ package io.leveret.node.lifecycle;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
-import io.leveret.node.cluster.discovery.Claims;
 import io.leveret.node.cluster.discovery.ClusterSearch;
 import io.leveret.node.cluster.discovery.Greeting;
-import io.leveret.node.cluster.discovery.OwnerFile;
 import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.discovery.RosterFile;
+import io.leveret.node.cluster.raft.MemberFiles;
+import io.leveret.node.cluster.raft.MemberFiles.NewName;
+import io.leveret.node.cluster.raft.MemberFiles.Owner;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.raft.Renaming;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
-import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Pause;
@@ -20,7 +19,6 @@ import io.leveret.node.runtime.Randomness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -48,21 +46,21 @@ public final class ClusterJoin {
     private static final int ID_BYTES = 16;
 
     private final NodeConfig config;
-    private final RosterFile file;
-    private final Claims claims;
+    private final MemberFiles files;
+    private final MajorityFinder others;
     private final NodeClock clock;
     private final Randomness randomness;
     private final BooleanSupplier isStopAsked;
     private volatile @Nullable ClusterSearch search;
     private volatile boolean isLookingForTwin;
-    private @Nullable DiscoveryClient greetings;
+
     private volatile String obstacle = "";
 
     /** @param isStopAsked ends all waiting */
     public ClusterJoin(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopAsked) {
         this.config = config;
-        this.file = new RosterFile(config.data());
-        this.claims = new Claims(config.data());
+        this.files = MemberFiles.in(config.data());
+        this.others = new MajorityFinder(config, clock, randomness);
         this.clock = clock;
         this.randomness = randomness;
         this.isStopAsked = isStopAsked;
@@ -70,8 +68,10 @@ public final class ClusterJoin {
 
     /** The cluster that the data folder belongs to; empty for a new node. */
     public Optional<Roster> stored() throws IOException {
-        Optional<Roster> roster = file.read();
-        return roster.isEmpty() && hasLog() ? Optional.of(new Roster(Roster.NO_ID, config.members())) : roster;
+        Optional<Roster> roster = files.roster();
+        return roster.isEmpty() && MetadataFolder.hasLog(MetadataFolder.in(config.data()))
+                ? Optional.of(new Roster(Roster.NO_ID, config.members()))
+                : roster;
     }
 
     /** Whether the data folder belongs to this cluster, which still has the node as a member. */
@@ -84,26 +84,6 @@ public final class ClusterJoin {
     /** Why {@link #find} waits for other nodes; empty if it does not. */
     public String obstacle() {
         return obstacle;
-    }
-
-    /** Whether this node has ever taken part in its cluster. */
-    boolean hasLog() throws IOException {
-        return MetadataFolder.hasLog(MetadataFolder.in(config.data()));
-    }
-
-    /**
-     * As {@link #hasLog}, for commands that take a node without a log for empty.
-     *
-     * @throws IOException when the node has messages, but waits for the metadata that describes them
-     */
-    public boolean hasData() throws IOException {
-        if (MetadataFolder.awaitsLog(MetadataFolder.in(config.data()))) {
-            throw new IOException("node " + config.nodeName()
-                    + " keeps its data: it has messages, and still waits for the metadata of its"
-                    + " cluster. Start it while the other nodes run, and try again."
-                    + " 'force_reset' deletes the data, even if messages are lost");
-        }
-        return hasLog();
     }
 
     /** See {@link io.leveret.node.control.scope.MemberControl#greeting}. */
@@ -135,11 +115,12 @@ public final class ClusterJoin {
         obstacle = "";
     }
 
-    public Claims claims() {
-        return claims;
+    /** The one instance that changes claims, because it serialises that. */
+    MemberFiles files() {
+        return files;
     }
 
-    /** An operator takes this node out of its cluster, so it does not return when that cluster calls. */
+    /** See {@link MemberFiles#leave}. */
     void leave() throws IOException {
         Optional<Roster> own;
         try {
@@ -148,23 +129,21 @@ public final class ClusterJoin {
             return; // a reset must work with a damaged roster, too
         }
         if (own.isPresent()) {
-            claims.noteLeft(own.get().clusterId(), true);
-            claims.remove(own.get());
+            files.leave(own.get());
         }
     }
 
     private void warnIfSettingsLeadElsewhere(Roster roster) {
-        List<NodeName> listed = config.members().stream()
-                .map(MemberAddress::name)
-                .filter(each -> !each.equals(config.nodeName()))
-                .toList();
+        List<NodeName> listed = new Roster(Roster.NO_ID, config.members())
+                .without(config.nodeName())
+                .names();
         boolean isElsewhere = listed.isEmpty()
                 ? config.discovery().namesOthers() && roster.members().size() == 1
                 : listed.stream().noneMatch(roster::has);
         if (isElsewhere) {
             LOG.warn(
                     "the settings name other nodes, but the data of this node belongs to the cluster of {}, and it stays there. To move it, use join_cluster, which sets its messages aside",
-                    roster.members().stream().map(MemberAddress::name).toList());
+                    roster.names());
         }
     }
 
@@ -174,14 +153,14 @@ public final class ClusterJoin {
      * @throws IOException when the folder is that of another node, or a copy whose original runs
      */
     public void claim() throws IOException {
-        OwnerFile owners = new OwnerFile(config.data());
-        OwnerFile.Owner self = new OwnerFile.Owner(
+
+        Owner self = new Owner(
                 config.nodeName(),
                 config.clusterInterface() + ":" + config.self().controlPort());
-        if (takeNewName(owners, self)) {
+        if (takeNewName(self)) {
             return;
         }
-        OwnerFile.Owner last = owners.read().orElse(null);
+        Owner last = files.owner().orElse(null);
         Roster roster = stored().orElseThrow();
         if (last != null && !last.node().equals(self.node())) {
             throw new IOException("the data in " + config.data() + " does not belong to " + self.node() + ", but to "
@@ -193,48 +172,38 @@ public final class ClusterJoin {
         if (last != null) {
             refuseTwin(roster);
         }
-        owners.write(self);
-    }
-
-    /** @throws IOException when another process runs under this node's name */
-    void refuseTwin(Roster roster) throws IOException {
-        if (hasTwin(roster)) {
-            throw new IOException("the data in " + config.data() + " is a copy: " + config.nodeName()
-                    + " is already running. Give this node another name and an empty data"
-                    + " directory, or stop the other one permanently");
-        }
+        files.store(self);
     }
 
     /** Does the part of a {@link Renaming} that comes before the store opens. Returns false if there is none to do. */
-    private boolean takeNewName(OwnerFile owners, OwnerFile.Owner self) throws IOException {
-        Path folder = MetadataFolder.in(config.data());
-        Renaming order = Renaming.read(folder).orElse(null);
+    private boolean takeNewName(Owner self) throws IOException {
+        NewName order = files.newName().orElse(null);
         Roster roster = stored().orElseThrow();
         if (order == null || !roster.has(order.from())) {
             return false;
         }
         boolean isBegun =
-                owners.read().filter(last -> last.node().equals(order.to())).isPresent();
+                files.owner().filter(last -> last.node().equals(order.to())).isPresent();
         if (!isBegun && self.node().equals(order.from())) {
             LOG.warn("the rename to {} is cancelled, because this node was started as {}", order.to(), order.from());
-            Renaming.delete(folder);
+            files.removeNewName();
         }
         if (!self.node().equals(order.to())) {
             return false;
         }
         awaitMajorityFor(order, roster);
         // From here on the former name cannot use the data.
-        owners.write(self);
+        files.store(self);
         Roster renamed = roster.without(order.from()).with(config.self());
-        MetadataFolder.prepareNewName(new PartSettings(config, renamed, "", null).metadata(config.data()));
-        file.write(renamed);
+        Renaming.prepare(new PartSettings(config, renamed, "", null).metadata(config.data()));
+        files.store(renamed);
         return true;
     }
 
     /** Nodes that all gave up their names at once would have no voters left. While they wait here, they can go back. */
-    private void awaitMajorityFor(Renaming order, Roster roster) throws IOException {
+    private void awaitMajorityFor(NewName order, Roster roster) throws IOException {
         int size = roster.members().size();
-        MajorityFinder others = new MajorityFinder(config, clock, randomness);
+
         while (size > 1
                 && others.ask(roster, Set.of(order.from()), answer -> false)
                                 .join()
@@ -258,21 +227,25 @@ public final class ClusterJoin {
     }
 
     /**
-     * Whether another process answers under this node's name. The other members look, because on a cloned machine the host
-     * name leads to the clone.
+     * The other members look, because on a cloned machine the host name leads to the clone.
+     *
+     * @throws IOException when another process answers under this node's name
      */
-    private boolean hasTwin(Roster roster) {
+    void refuseTwin(Roster roster) throws IOException {
         isLookingForTwin = true;
         try {
-            List<CompletableFuture<Boolean>> answers = roster.members().stream()
-                    .filter(each -> !each.name().equals(config.nodeName()))
-                    .map(each -> greetings()
+            List<CompletableFuture<Boolean>> answers = roster.without(config.nodeName()).members().stream()
+                    .map(each -> others.client()
                             .askThrough(each.control(), config.nodeName())
                             .handle((answer, failure) -> failure == null
                                     && answer.node().equals(config.nodeName())
                                     && roster.clusterId().equals(answer.clusterId())))
                     .toList();
-            return answers.stream().anyMatch(CompletableFuture::join);
+            if (answers.stream().anyMatch(CompletableFuture::join)) {
+                throw new IOException("the data in " + config.data() + " is a copy: " + config.nodeName()
+                        + " is already running. Give this node another name and an empty data"
+                        + " directory, or stop the other one permanently");
+            }
         } finally {
             isLookingForTwin = false;
         }
@@ -290,17 +263,10 @@ public final class ClusterJoin {
         }
     }
 
-    /** @param isJoining false: the node may be one of those that begin the log of a new cluster */
+    /** See {@link MemberFiles#enter}. */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
-        if (isJoining) {
-            MetadataFolder.prepareToJoin(MetadataFolder.in(config.data()));
-        }
-        file.write(cluster.with(config.self()));
-        claims.noteLeft(cluster.clusterId(), false);
-        LOG.info(
-                "{} joins the cluster of {}",
-                config.nodeName(),
-                cluster.members().stream().map(MemberAddress::name).toList());
+        files.enter(cluster.with(config.self()), isJoining);
+        LOG.info("{} joins the cluster of {}", config.nodeName(), cluster.names());
     }
 
     private Roster search() {
@@ -360,10 +326,7 @@ public final class ClusterJoin {
                 checkPartner(members.get(0));
                 return members.get(0).cluster().orElseThrow();
             } else if (clusters > 1) {
-                problems.add(
-                        0,
-                        "the nodes " + members.stream().map(Greeting::node).toList()
-                                + " belong to different clusters. Reset those that are in the wrong one");
+                problems.add(0, ClusterSearch.disagreement(members));
             }
             if (clock.nanoTime() - start >= within.toNanos()) {
                 throw new IllegalStateException(
@@ -416,7 +379,7 @@ public final class ClusterJoin {
     private List<Greeting> ask(Set<String> addresses, List<String> problems) {
         List<Greeting> answers = new ArrayList<>();
         for (CompletableFuture<Greeting> each :
-                addresses.stream().map(address -> greetings().ask(address)).toList()) {
+                addresses.stream().map(address -> others.client().ask(address)).toList()) {
             try {
                 answers.add(each.join());
             } catch (CompletionException e) {
@@ -427,12 +390,8 @@ public final class ClusterJoin {
         return answers;
     }
 
-    /** A node that is alone asks nobody, and needs no HTTP client. Any thread. */
-    synchronized DiscoveryClient greetings() {
-        if (greetings == null) {
-            greetings = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());
-        }
-        return greetings;
+    MajorityFinder others() {
+        return others;
     }
 
     /** Says what the node waits for, and waits a moment. @throws IllegalStateException when the broker is stopped */

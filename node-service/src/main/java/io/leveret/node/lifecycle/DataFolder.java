@@ -1,10 +1,10 @@
 package io.leveret.node.lifecycle;
 
 import io.leveret.node.cluster.metadata.NodeIdentity;
+import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
-import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.DiskProbe;
 import io.leveret.node.runtime.FaultHandler;
@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record DataFolder(Path path, @Nullable Lease lease) {
     private static final String JOURNAL = "journal";
-    /** Exists while the data is being deleted, so that no start uses a part of it. */
-    private static final String RESETTING = "resetting";
 
     /**
      * Locks the folder against other processes of this machine. Closing the result also ends the lease.
@@ -97,24 +95,27 @@ public record DataFolder(Path path, @Nullable Lease lease) {
         });
     }
 
+    MemberFiles files() {
+        return MemberFiles.in(path);
+    }
+
     boolean hasJournal() throws IOException {
         return FileTree.exists(path.resolve(JOURNAL));
     }
 
     /** Deletes messages and metadata. Other files stay, such as the secret. The caller holds the lock. */
     void reset(Randomness randomness, NodeClock clock) throws IOException {
-        new AtomicFile(path.resolve(RESETTING)).write(new byte[0]);
+        files().beginReset();
         finishReset(randomness, clock);
     }
 
     /** Completes a reset that was interrupted, if there was one. The caller holds the lock. */
     public void finishReset(Randomness randomness, NodeClock clock) throws IOException {
-        if (FileTree.exists(path.resolve(RESETTING))) {
+        if (files().isResetting()) {
             FileTree.delete(MetadataFolder.in(path));
             FileTree.delete(path.resolve(JOURNAL));
             NodeIdentity.renew(path, randomness, clock);
-            Files.delete(path.resolve(RESETTING));
-            AtomicFile.fsyncFolder(path);
+            files().endReset();
         }
     }
 

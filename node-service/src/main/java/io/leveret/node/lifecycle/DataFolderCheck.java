@@ -1,6 +1,5 @@
 package io.leveret.node.lifecycle;
 
-import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -9,15 +8,16 @@ import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.cluster.progress.Progress;
 import io.leveret.node.cluster.progress.ProgressMark;
 import io.leveret.node.cluster.raft.ForceBoot;
+import io.leveret.node.cluster.raft.MemberState;
+import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
-import io.leveret.node.cluster.raft.Rejoin;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,14 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the peers about the data folder of this node before its Raft log may vote: see docs/operating/recovery.md.
- *
- * <pre>
- * another cluster has a claim on this node -> wait until that cluster serves, set everything aside, and join it
- * a peer has seen this node further on -----> give up the Raft log, and return as a learner
- * a peer with a majority does not know it --> stay stopped
- * no objection from a majority, or from a peer whose broker runs -> go on
- * </pre>
+ * Asks the peers about the data folder of this node before its Raft log may vote, and does what {@link VoteAdmission} decides: see
+ * docs/operating/recovery.md. If another cluster has a claim on this node, it waits until that cluster serves, sets everything
+ * aside, and joins it.
  *
  * <p>To wait here costs nothing, because the node could not serve without these peers. One thread, which it blocks, but any
  * may call {@link #calledBy} and {@link #opinionOf}.
@@ -58,6 +53,7 @@ public final class DataFolderCheck {
     private final Map<NodeName, String> callers = new ConcurrentHashMap<>();
 
     private final Set<NodeName> strangers = ConcurrentHashMap.newKeySet();
+    /** Release 0.3.0 calls without its address, which the roster may lack, so the start does not wait for its answer. */
     private volatile boolean isCalledByOlderRelease;
 
     public DataFolderCheck(NodeConfig config, ClusterJoin entry, DataFolderReset folder, NodeClock clock) {
@@ -75,10 +71,10 @@ public final class DataFolderCheck {
     public void awaitStart() throws IOException {
         while (true) {
             Roster own = entry.stored().orElseThrow();
-            Optional<Roster> claim = entry.claims().against(own);
+            Optional<Roster> claim = entry.files().claimAgainst(own);
             if (claim.isPresent()) {
                 settle(own, claim.get());
-            } else if (check(own, () -> entry.claims().against(own).isPresent())) {
+            } else if (check(own, () -> entry.files().claimAgainst(own).isPresent())) {
                 return;
             }
         }
@@ -91,29 +87,31 @@ public final class DataFolderCheck {
 
     private void settle(Roster own, Roster other) throws IOException {
         Inquiry inquiry = new Inquiry(other);
-        while (entry.claims().against(own).isPresent()) {
+        while (entry.files().claimAgainst(own).isPresent()) {
             inquiry.round();
             Optional<PeerOpinion> serving = inquiry.answers().values().stream()
                     .filter(each -> each.state() == PeerOpinion.State.SERVING)
                     .findAny();
             if (serving.isEmpty()) {
-                entry.pause(List.of("a majority of " + names(other)
+                entry.pause(List.of("a majority of " + other.names()
                         + ", which count this node as a member. If that cluster is permanently lost, stop_app,"
                         + " force_boot and start_app let this node continue with its own data"));
                 continue;
             }
             if (serving.get().isMember()) {
                 folder.replace(
-                        other, StoredMetadata.NONE, "it had formed a separate cluster beside that of " + names(other));
+                        other, StoredMetadata.NONE, "it had formed a separate cluster beside that of " + other.names());
             }
-            entry.claims().remove(own);
+            entry.files().removeClaim(own);
         }
     }
 
     /** Returns false if it has ended early. */
     private boolean check(Roster roster, DataFolder.Work<Boolean> isOver) throws IOException {
-        Rejoin comeback = new Rejoin(folder.metadata());
-        int voters = roster.members().size() > 1 && comeback.hasJoined() ? voters() : 0;
+        MetadataSettings settings = folder.metadata();
+        MemberState state = settings.state();
+        Path log = settings.group(state.generation());
+        int voters = roster.members().size() > 1 && state.needsAdmission() ? voters(log) : 0;
         if (voters <= 1) {
             return true;
         }
@@ -126,10 +124,17 @@ public final class DataFolderCheck {
         while (!isOver.run()) {
             boolean isComplete = inquiry.round();
             Map<NodeName, PeerOpinion> answers = inquiry.answers();
+            VoteAdmission verdict = VoteAdmission.of(answers.values(), state.generation(), own, voters);
             for (Map.Entry<NodeName, PeerOpinion> each : answers.entrySet()) {
-                if (objects(each.getKey(), each.getValue(), own, comeback.generation())) {
+                if (verdict.isObjection() && VoteAdmission.by(each.getValue(), state.generation(), own) == verdict) {
+                    if (verdict == VoteAdmission.FORGOTTEN) {
+                        throw new ForgottenException(each.getKey().value());
+                    }
+                    LOG.warn(
+                            "{} has seen a later state of this node than its data directory holds: the directory was restored from a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer directory had are missing: see docs/operating/recovery.md",
+                            each.getKey());
                     entry.refuseTwin(roster);
-                    comeback.prepare();
+                    entry.files().giveUpLog(log);
                     if (identity != null) {
                         identity.raisedAbove(
                                 Math.max(identity.boot(), each.getValue().seen().boot()));
@@ -137,55 +142,25 @@ public final class DataFolderCheck {
                     return true;
                 }
             }
-            PeerOpinion.State best = answers.values().stream()
-                    .map(PeerOpinion::state)
-                    .max(Comparator.naturalOrder())
-                    .orElse(PeerOpinion.State.EMPTY);
-            if (best.compareTo(PeerOpinion.State.WAITING) >= 0
-                    || 2 * (answers.size() + 1) > voters
-                    || isCalledByOlderRelease) {
-                enoughSince = enoughSince == null ? clock.nanoTime() : enoughSince;
-                if (isComplete
-                        || best == PeerOpinion.State.SERVING
-                        || clock.nanoTime() - enoughSince >= STRAGGLERS_NANOS) {
-                    return true;
-                }
-            } else {
-                entry.pause(List.of("a majority: " + (voters / 2 + 1) + " of " + names(roster)));
+            if (verdict == VoteAdmission.OPEN && !isCalledByOlderRelease) {
+                entry.pause(List.of("a majority: " + (voters / 2 + 1) + " of " + roster.names()));
+                continue;
+            }
+            enoughSince = enoughSince == null ? clock.nanoTime() : enoughSince;
+            if (verdict == VoteAdmission.ADMITTED || isComplete || clock.nanoTime() - enoughSince >= STRAGGLERS_NANOS) {
+                return true;
             }
         }
         return false;
     }
 
-    /** A damaged log does not vote: the store sets it aside. */
-    private int voters() {
+    /** A damaged log does not vote: the store sets it aside. Nor has a log any voters before its first entry. */
+    private static int voters(Path log) {
         try {
-            return ForceBoot.voters(folder.metadata());
+            return ForceBoot.voters(log);
         } catch (IOException e) {
             return 0;
         }
-    }
-
-    /** Whether the peer knows of more than this data folder has. */
-    private boolean objects(NodeName peer, PeerOpinion opinion, ProgressMark own, int generation) {
-        boolean isServing = opinion.state() == PeerOpinion.State.SERVING;
-        if (isServing && !opinion.isMember() && opinion.generation() >= generation) {
-            throw new ForgottenException(peer.value());
-        }
-        // After a forced start ForceBootWatch decides who returns. A member loses its vote when an empty node takes its
-        // place.
-        boolean isBehind = opinion.generation() == generation
-                && (opinion.seen().compareTo(own) > 0 || (isServing && !opinion.isVoter()));
-        if (isBehind) {
-            LOG.warn(
-                    "{} has seen a later state of this node than its data directory holds: the directory was restored from a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer directory had are missing: see docs/operating/recovery.md",
-                    peer);
-        }
-        return isBehind;
-    }
-
-    private static List<NodeName> names(Roster roster) {
-        return roster.members().stream().map(MemberAddress::name).toList();
     }
 
     /** Asks the members of a cluster again and again, each with one question at a time. */
@@ -213,7 +188,8 @@ public final class DataFolderCheck {
             if (!node.equals(config.nodeName()) && (last == null || last.isDone())) {
                 asked.put(
                         control,
-                        entry.greetings()
+                        entry.others()
+                                .client()
                                 .opinion(control, config.self(), roster.clusterId())
                                 .thenAccept(answer -> answer.ifPresent(each -> heard(node, each))));
             }
@@ -253,16 +229,17 @@ public final class DataFolderCheck {
             }
             return false;
         }
-        if (entry.claims().against(own).isPresent()) {
+        if (entry.files().claimAgainst(own).isPresent()) {
             return true;
         }
-        Optional<Roster> other = control == null || entry.claims().hasLeft(clusterId)
+        Optional<Roster> other = control == null || entry.files().hasLeft(clusterId)
                 ? Optional.empty()
-                : entry.greetings()
+                : entry.others()
+                        .client()
                         .ask(control)
                         .handle((answer, failure) -> failure == null ? answer.cluster() : Optional.<Roster>empty())
                         .join();
-        if (other.isPresent() && entry.claims().add(own, other.get(), node)) {
+        if (other.isPresent() && entry.files().addClaim(own, other.get(), node)) {
             return true;
         }
         if (strangers.add(node)) {
@@ -277,11 +254,12 @@ public final class DataFolderCheck {
     /** @param store null while the process has no broker */
     public PeerOpinion opinionOf(NodeName asking, @Nullable RatisMetadataStore store) throws IOException {
         Roster own = entry.stored().orElse(null);
-        if (own == null || !entry.hasLog()) {
+        MemberState stored = own == null ? null : folder.metadata().state();
+        if (own == null || stored == null || !stored.hasLog()) {
             return new PeerOpinion(
                     own == null ? null : own.clusterId(), 0, PeerOpinion.State.EMPTY, ProgressMark.NONE, false, false);
         }
-        int generation = new Rejoin(folder.metadata()).generation();
+        int generation = stored.generation();
         ProgressMark seen = Progress.read(config.data()).peers().getOrDefault(asking, ProgressMark.NONE);
         if (store == null || !store.hasMajority() || store.raftLeader() == null) {
             PeerOpinion.State state = store == null ? PeerOpinion.State.STOPPED : PeerOpinion.State.WAITING;

@@ -5,8 +5,8 @@ import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.Retention;
+import io.leveret.node.cluster.raft.ForceBoot;
 import io.leveret.node.cluster.raft.MetadataSettings;
-import io.leveret.node.cluster.raft.Rejoin;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.StoredReplicas;
 import io.leveret.node.config.NodeConfig;
@@ -121,7 +121,7 @@ public final class DataFolderReset {
     }
 
     /**
-     * Prepares the start when the broker must start again of a broker.
+     * Prepares the next start of a broker that must start again.
      *
      * @param known see {@link #replace}
      * @param held the number of messages in each stream of the journal
@@ -129,20 +129,20 @@ public final class DataFolderReset {
     public void prepareAfter(RestartReason restartReason, StoredMetadata known, Map<Long, Long> held)
             throws IOException {
         MajorityReport survivor = restartReason.survivor();
-        Rejoin comeback = new Rejoin(metadata());
+
         if (restartReason.isOutvoted()) {
             replace(entry.stored().orElseThrow(), known, restartReason.why());
         } else if (survivor == null) {
             return;
         } else if (survivor.storeId() == null && stored().image().node(config.nodeName()) != null) {
             throw new ForgottenException(survivor.node());
-        } else if (comeback.hasOtherHistory(survivor)) {
+        } else if (data.files().hasOtherHistory(survivor)) {
             replace(
                     entry.stored().orElseThrow(),
                     known,
                     "it and " + survivor.node() + " were force-booted separately, and have diverged");
         } else {
-            comeback.prepare(survivor, held);
+            ForceBoot.returnTo(survivor, metadata(), held);
         }
     }
 }

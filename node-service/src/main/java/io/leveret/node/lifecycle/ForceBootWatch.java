@@ -13,15 +13,13 @@ import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.MajorityReport.Copy;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.raft.ForceBoot;
-import io.leveret.node.cluster.raft.MetadataFolder;
+import io.leveret.node.cluster.raft.MemberState;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
-import io.leveret.node.cluster.raft.Rejoin;
 import io.leveret.node.cluster.replication.FoundMessages;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.Worker;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,8 +55,8 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
     private final RatisMetadataStore store;
     private final FoundMessages found;
     private final Roster atStart;
-    private final Path folder;
-    private final Rejoin comeback;
+
+    private final MetadataSettings settings;
     private final MajorityFinder others;
     private final CompletableFuture<RestartReason> leftBehind = new CompletableFuture<>();
     private volatile CompletableFuture<List<MajorityReport>> asked = CompletableFuture.completedFuture(List.of());
@@ -83,8 +81,8 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
         this.store = store;
         this.found = found;
         this.atStart = atStart;
-        this.folder = settings.folder();
-        this.comeback = new Rejoin(settings);
+
+        this.settings = settings;
         this.others = others;
     }
 
@@ -109,9 +107,23 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
         return leftBehind;
     }
 
-    /** See {@link MajorityFinder#answer}. */
+    /** The answer to the question of a {@link MajorityFinder}. */
     public MajorityReport standing(NodeName asking) throws IOException {
-        return MajorityFinder.answer(store, atStart, folder, asking, isSettled);
+        if (!store.hasMajority() || store.raftLeader() == null) {
+            throw new IOException("this node has no majority");
+        }
+        ClusterImage image = store.cluster();
+        ClusterNode known = image.node(asking);
+        return new MajorityReport(
+                store.localNode().value(),
+                atStart.clusterId(),
+                image.generation(),
+                isSettled,
+                store.voters().stream().map(NodeName::value).toList(),
+                known == null ? null : known.storeId(),
+                known == null ? 0 : known.boot(),
+                Copy.on(asking, image),
+                ForceBoot.formerCopies(settings.folder(), asking));
     }
 
     /** Starts the replicas of a node that has caught up. On the thread of the start. */
@@ -123,10 +135,10 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
         }
         refuseSplit();
         sortOut.run();
-        comeback.caughtUp();
-        new ForcedStart(store, folder, aborted).run(nodeUp, found);
-        comeback.recorded(store.boot());
-        report = ForceBootReport.read(folder);
+        settings.files().caughtUp();
+        new ForcedStart(store, settings, aborted).run(nodeUp, found);
+        settings.files().recorded(store.boot());
+        report = ForceBootReport.read(settings.folder());
     }
 
     private long step() {
@@ -143,7 +155,7 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
                 followMerges(current);
                 if (store.cluster().generation() > 0
                         && store.cluster().nodes().values().stream().allMatch(ClusterNode::isLive)) {
-                    ForceBoot.allReturned(folder);
+                    ForceBoot.allReturned(settings.folder());
                 }
                 refuseSplit();
             }
@@ -181,10 +193,11 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
 
     /** A node stays with its own generation while a settled node of that serves. Of the others, the survivor knows most. */
     private void lookForSurvivor() throws IOException {
-        if (!MetadataFolder.hasLog(folder) || ForceBoot.ordered(folder).isPresent()) {
+        MemberState state = settings.state();
+        if (!state.hasLog() || state.forced() != null) {
             return;
         }
-        int own = comeback.generation();
+        int own = state.generation();
         Predicate<MajorityReport> isOwnSide = each -> each.generation() == own && each.isSettled();
         List<MajorityReport> serving = ask(Set.of(), isOwnSide);
         if (serving.stream().noneMatch(isOwnSide)) {
@@ -248,14 +261,14 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
         for (Line each : current.lines()) {
             Line now = each.fate() == Fate.MERGING ? progress(each) : each;
             if (!now.equals(each)) {
-                log(now);
+                LOG.warn("after force_boot: {}", now);
             }
             lines.add(now);
         }
         if (!lines.equals(current.lines())) {
             ForceBootReport next = new ForceBootReport(List.copyOf(lines));
             report = next;
-            next.write(folder);
+            next.write(settings.folder());
         }
     }
 
@@ -270,10 +283,6 @@ public final class ForceBootWatch implements MajorityListener, AutoCloseable {
             return new Line(copy, Fate.ABANDONED, line.held(), 0);
         }
         return queue.isLedBy(store.localNode()) ? new Line(copy, Fate.RESTORED, line.held(), line.held()) : line;
-    }
-
-    private static void log(Line line) {
-        LOG.warn("after force_boot: {}", line);
     }
 
     @Override

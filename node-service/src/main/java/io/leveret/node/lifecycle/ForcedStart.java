@@ -10,13 +10,12 @@ import io.leveret.node.cluster.metadata.ForceBootReport.Line;
 import io.leveret.node.cluster.metadata.MajorityReport.Copy;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.raft.ForceBoot;
+import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.replication.FoundMessages;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -36,13 +35,13 @@ final class ForcedStart {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStart.class);
 
     private final RatisMetadataStore store;
-    private final Path folder;
+    private final MetadataSettings settings;
     private final CompletableFuture<?> aborted;
 
     /** @param aborted ends all waiting when it fails */
-    ForcedStart(RatisMetadataStore store, Path folder, CompletableFuture<?> aborted) {
+    ForcedStart(RatisMetadataStore store, MetadataSettings settings, CompletableFuture<?> aborted) {
         this.store = store;
-        this.folder = folder;
+        this.settings = settings;
         this.aborted = aborted;
     }
 
@@ -53,12 +52,12 @@ final class ForcedStart {
      */
     void run(ClusterLeave.Start nodeUp, FoundMessages found)
             throws IOException, InterruptedException, ExecutionException {
-        Optional<List<NodeName>> forgotten = ForceBoot.ordered(folder);
-        if (forgotten.isEmpty()) {
+        List<NodeName> forgotten = settings.state().forced();
+        if (forgotten == null) {
             nodeUp.run();
             return;
         }
-        ClusterImage before = ForceBoot.begin(folder, store.cluster());
+        ClusterImage before = ForceBoot.begin(settings.folder(), store.cluster());
         for (ClusterNode each : store.cluster().nodes().values()) {
             if (each.isLive() && !store.voters().contains(each.name())) {
                 propose(new ClusterCommand.NodeDown(each.name(), each.boot()));
@@ -70,7 +69,7 @@ final class ForcedStart {
                 propose(new ClusterCommand.ForceLeader(each.incarnation()));
             }
         }
-        for (NodeName each : forgotten.get()) {
+        for (NodeName each : forgotten) {
             LOG.warn("forgetting node {}", each);
             propose(new ClusterCommand.ForgetNode(each));
         }
@@ -79,8 +78,8 @@ final class ForcedStart {
                 .map(each -> line(each, held))
                 .toList();
         lines.forEach(each -> LOG.warn("after force_boot: {}", each));
-        new ForceBootReport(lines).write(folder);
-        ForceBoot.done(folder);
+        new ForceBootReport(lines).write(settings.folder());
+        settings.files().endForcedStart();
     }
 
     private Line line(QueuePlacement before, Map<Long, Long> held) {

@@ -1,19 +1,12 @@
 package io.leveret.node.lifecycle;
 
-import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MajorityReport;
-import io.leveret.node.cluster.raft.ForceBoot;
-import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +28,7 @@ public final class MajorityFinder {
     private final NodeConfig config;
     private final NodeClock clock;
     private final Randomness randomness;
-    /** Most nodes never ask, and need no HTTP client. */
-    private volatile @Nullable DiscoveryClient greetings;
+    private @Nullable DiscoveryClient client;
 
     public MajorityFinder(NodeConfig config, NodeClock clock, Randomness randomness) {
         this.config = config;
@@ -53,7 +45,8 @@ public final class MajorityFinder {
             Roster roster, Set<NodeName> except, Predicate<MajorityReport> isEnough) {
         List<CompletableFuture<Optional<MajorityReport>>> asked = roster.members().stream()
                 .filter(each -> !each.name().equals(config.nodeName()) && !except.contains(each.name()))
-                .map(each -> askOne(each, roster.clusterId()))
+                .map(each -> client().standing(each.control(), config.self(), roster.clusterId())
+                        .thenApply(answer -> answer.filter(report -> isOf(roster.clusterId(), report, each.name()))))
                 .toList();
         CompletableFuture<List<MajorityReport>> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
                 .thenApply(done ->
@@ -64,13 +57,12 @@ public final class MajorityFinder {
         return all;
     }
 
-    private CompletableFuture<Optional<MajorityReport>> askOne(MemberAddress member, String clusterId) {
-        if (greetings == null) {
-            greetings = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());
+    /** A node that is alone asks nobody, and needs no HTTP client. */
+    public synchronized DiscoveryClient client() {
+        if (client == null) {
+            client = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());
         }
-        return greetings
-                .standing(member.control(), config.self(), clusterId)
-                .thenApply(answer -> answer.filter(each -> isOf(clusterId, each, member.name())));
+        return client;
     }
 
     private boolean isOf(String clusterId, MajorityReport answer, NodeName member) {
@@ -84,26 +76,5 @@ public final class MajorityFinder {
                     member);
         }
         return false;
-    }
-
-    /** The answer to such a question. */
-    static MajorityReport answer(
-            RatisMetadataStore store, Roster roster, Path metadata, NodeName asking, boolean isSettled)
-            throws IOException {
-        if (!store.hasMajority() || store.raftLeader() == null) {
-            throw new IOException("this node has no majority");
-        }
-        ClusterImage image = store.cluster();
-        ClusterNode known = image.node(asking);
-        return new MajorityReport(
-                store.localNode().value(),
-                roster.clusterId(),
-                image.generation(),
-                isSettled,
-                store.voters().stream().map(NodeName::value).toList(),
-                known == null ? null : known.storeId(),
-                known == null ? 0 : known.boot(),
-                MajorityReport.Copy.on(asking, image),
-                ForceBoot.formerCopies(metadata, asking));
     }
 }

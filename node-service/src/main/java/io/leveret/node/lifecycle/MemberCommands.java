@@ -10,6 +10,7 @@ import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.cluster.raft.ForceBoot;
+import io.leveret.node.cluster.raft.MemberState;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.Renaming;
@@ -19,8 +20,6 @@ import io.leveret.node.control.scope.KnownMembers;
 import io.leveret.node.control.scope.MemberControl;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.NodeClock;
-import io.leveret.node.runtime.Randomness;
-import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -77,7 +76,6 @@ public final class MemberCommands implements MemberControl {
     private final DataFolderCheck admission;
     private final DataFolder ownData;
     private final NodeClock clock = new SystemClock();
-    private final Randomness randomness = new SecureRandomness();
 
     public MemberCommands(
             NodeConfig config,
@@ -102,7 +100,7 @@ public final class MemberCommands implements MemberControl {
         host.whileStopped(() -> {
             Optional<Roster> own = entry.stored();
             // It waits only for the cluster that claims it. Its own may have other nodes, so it is not forced.
-            if (own.isEmpty() || !entry.claims().reject(own.get())) {
+            if (own.isEmpty() || !entry.files().rejectClaim(own.get())) {
                 force(Set.of());
             }
             return true;
@@ -113,9 +111,8 @@ public final class MemberCommands implements MemberControl {
         Roster roster = entry.stored()
                 .orElseThrow(() -> new IOException(
                         "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data"));
-        List<MajorityReport> serving = new MajorityFinder(config, clock, randomness)
-                .ask(roster, Set.of(), any -> true)
-                .join();
+        List<MajorityReport> serving =
+                entry.others().ask(roster, Set.of(), any -> true).join();
         if (!serving.isEmpty()) {
             throw new IOException(serving.get(0).node() + " is still serving this cluster, so force_boot would cause a"
                     + " split brain. Start this node with start_app");
@@ -142,10 +139,10 @@ public final class MemberCommands implements MemberControl {
     @Override
     public void rename(NodeName to) {
         host.whileStopped(() -> {
-            if (!entry.hasData()) {
+            if (!hasData()) {
                 throw new IOException("this node has no data. Just start it under the new name");
             }
-            ownData.change(() -> new Renaming(config.nodeName(), to).store(folder.metadata()));
+            ownData.change(() -> Renaming.order(folder.metadata(), to));
             return true;
         });
     }
@@ -203,7 +200,7 @@ public final class MemberCommands implements MemberControl {
     public Left reset(Reset how) {
         return host.whileStopped(() -> {
             boolean hasOthers = how != Reset.FORCED
-                    && entry.hasData()
+                    && hasData()
                     && entry.stored().orElseThrow().members().size() > 1;
             StoredMetadata before = hasOthers ? ownData.locked(folder::stored) : StoredMetadata.NONE;
             List<QueueName> lost = hasOthers ? leave() : List.of();
@@ -211,6 +208,18 @@ public final class MemberCommands implements MemberControl {
             LOG.info("this node was reset: it has no queues, and belongs to no cluster");
             return left;
         });
+    }
+
+    /** @throws IOException when the node has no log, and must not be taken for empty */
+    private boolean hasData() throws IOException {
+        MemberState stored = folder.metadata().state();
+        if (stored.awaitsLog()) {
+            throw new IOException("node " + config.nodeName()
+                    + " keeps its data: it has messages, and still waits for the metadata of its"
+                    + " cluster. Start it while the other nodes run, and try again."
+                    + " 'force_reset' deletes the data, even if messages are lost");
+        }
+        return stored.hasLog();
     }
 
     private List<QueueName> leave() throws IOException, InterruptedException {
@@ -228,7 +237,7 @@ public final class MemberCommands implements MemberControl {
             state.stopped();
         }
         // The peers may have objected to the log.
-        entry.hasData();
+        hasData();
         while (true) {
             Optional<List<QueueName>> lost = host.tryToLeave(Duration.ofNanos(Math.max(0, end - clock.nanoTime())));
             if (lost.isPresent()) {

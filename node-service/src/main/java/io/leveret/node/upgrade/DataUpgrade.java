@@ -3,11 +3,11 @@ package io.leveret.node.upgrade;
 import io.leveret.model.Causes;
 import io.leveret.model.MemberAddress;
 import io.leveret.node.cluster.discovery.Roster;
-import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.raft.FormatOneMetadata;
+import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataSettings;
 import io.leveret.node.cluster.replication.FormatOneStreams;
 import io.leveret.node.journal.FormatOneJournal;
@@ -104,7 +104,7 @@ public final class DataUpgrade {
             checkName(
                     converted,
                     FormatOneMetadata.convert(settings.apply(new Roster(Roster.NO_ID, members), data), converted));
-            new RosterFile(target).write(roster);
+            MemberFiles.in(target).store(roster);
         }
         if (old.isJournal()) {
             new FormatOneJournal(new FormatOneStreams())

@@ -1,12 +1,12 @@
 package io.leveret.node.upgrade;
 
 import io.leveret.model.Causes;
-import io.leveret.node.cluster.discovery.RosterFile;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.metadata.ForceBootReport;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.progress.Progress;
 import io.leveret.node.cluster.raft.FormatOneMetadata;
+import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.replication.DeliveredAtStop;
 import io.leveret.node.journal.FormatOneJournal;
@@ -54,7 +54,7 @@ public final class StoredVersions {
         Path metadata = MetadataFolder.in(data);
         Path journal = data.resolve(FolderSwap.JOURNAL);
         despiteDamage(() -> NodeIdentity.last(data));
-        despiteDamage(() -> new RosterFile(data).read());
+        despiteDamage(() -> MemberFiles.in(data).roster());
         despiteDamage(() -> ForceBootReport.read(metadata));
         despiteDamage(() -> Progress.read(data));
         despiteDamage(() -> new SetAside(data, new SystemClock()).list());

@@ -76,8 +76,7 @@ public final class ClusterSearch {
         List<Greeting> members =
                 answers.stream().filter(each -> each.clusterId() != null).toList();
         if (members.stream().map(Greeting::clusterId).distinct().count() > 1) {
-            return waiting("the nodes " + members.stream().map(Greeting::node).toList()
-                    + " belong to different clusters. Reset those that are in the wrong one");
+            return waiting(disagreement(members));
         }
         if (!members.isEmpty()) {
             return members.get(0).cluster();
@@ -100,6 +99,11 @@ public final class ClusterSearch {
         return candidates.firstKey().equals(self)
                 ? Optional.of(new Roster(idIfFounder, greeting.members()))
                 : waiting(candidates.firstKey() + " is about to form the cluster");
+    }
+
+    public static String disagreement(List<Greeting> members) {
+        return "the nodes " + members.stream().map(Greeting::node).toList()
+                + " belong to different clusters. Reset those that are in the wrong one";
     }
 
     private Optional<Roster> waiting(String why) {

@@ -25,7 +25,22 @@ public record Roster(String clusterId, List<MemberAddress> members) {
 
     /** Whether the node is a member. */
     public boolean has(NodeName node) {
-        return members.stream().anyMatch(each -> each.name().equals(node));
+        return names().contains(node);
+    }
+
+    public List<NodeName> names() {
+        return members.stream().map(MemberAddress::name).toList();
+    }
+
+    /**
+     * Whether this cluster must give way: it has only members of the other one, and not the node that has called. That cannot
+     * hold both ways. Nor can a member that is started on an old data folder make its cluster give way.
+     */
+    public boolean mustYieldTo(Roster other, NodeName caller) {
+        return !clusterId.equals(other.clusterId)
+                && other.has(caller)
+                && !has(caller)
+                && other.names().containsAll(names());
     }
 
     /** The roster without a member. */

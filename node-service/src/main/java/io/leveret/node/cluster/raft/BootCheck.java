@@ -23,8 +23,9 @@ public final class BootCheck {
      */
     static void whenCaughtUp(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)
             throws IOException {
-        ClusterNode known = image.node(Renaming.read(settings.folder())
-                .map(Renaming::from)
+        ClusterNode known = image.node(settings.files()
+                .newName()
+                .map(MemberFiles.NewName::from)
                 .filter(image::isMember)
                 .orElse(settings.node()));
         if (known == null || known.boot() < identity.boot()) {
@@ -32,7 +33,7 @@ public final class BootCheck {
         }
         boolean isReturn = hadLog || known.storeId().equals(identity.storeId());
         if (isReturn) {
-            new Rejoin(settings).noteReturn();
+            settings.files().noteOutdated();
         }
         identity.raisedAbove(known.boot());
         throw new BootTooLowException(

@@ -27,8 +27,8 @@ final class DamagedMetadata {
      * @param boot tells the new folder from those of earlier times
      * @throws IOException when this node is the only voter, so that nobody else has the metadata
      */
-    static void setAside(MetadataSettings settings, int generation, long boot) throws IOException {
-        Path group = GroupFormation.groupFolder(settings, generation);
+    static void setAside(MetadataSettings settings, long boot) throws IOException {
+        Path group = settings.group(settings.state().generation());
         String damage = Files.isDirectory(group) ? find(group) : null;
         if (damage == null) {
             return;
@@ -39,7 +39,7 @@ final class DamagedMetadata {
                     + " from a backup. Without it all definitions are lost, and the messages of all queues with them");
         }
         Path aside = settings.folder().resolveSibling("metadata-damaged-" + boot);
-        GroupFormation.lost(settings);
+        settings.files().note(MemberState.Entry.LOST);
         Files.move(group, aside, StandardCopyOption.ATOMIC_MOVE);
         AtomicFile.fsyncFolder(settings.folder());
         LOG.error(

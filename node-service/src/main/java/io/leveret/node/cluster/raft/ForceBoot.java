@@ -5,22 +5,24 @@ import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.ForceBootReport;
+import io.leveret.node.cluster.metadata.ForceBootReport.Fate;
+import io.leveret.node.cluster.metadata.ForceBootReport.Line;
 import io.leveret.node.cluster.metadata.ImageBytes;
 import io.leveret.node.cluster.metadata.MajorityReport;
 import io.leveret.node.cluster.metadata.StoredFormat;
 import io.leveret.node.runtime.AtomicFile;
 import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -30,19 +32,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets one surviving node continue without a majority. Commands that only other nodes had are lost. So the cluster gets
  * a new generation, which is part of all new ids and of the name of the Raft group. The other nodes return by
- * {@link Rejoin}. This works on the files of a closed store:
+ * {@link #returnTo}. This works on the files of a closed store:
  *
  * <pre>
- * generation raised -> voters of the old group: this node alone -> folder of the old group renamed to the new one
+ * generation raised -> a log that was given up is taken back -> its voters: this node alone -> renamed to the new group
  * </pre>
  *
  * <p>If it is interrupted, the next start of the store completes it.
  */
 public final class ForceBoot {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBoot.class);
-    private static final String CONFIGURATION = "raft-meta.conf";
 
-    private static final String ORDER = "forced";
     private static final String IMAGES = "forced-with";
 
     private ForceBoot() {}
@@ -55,26 +55,20 @@ public final class ForceBoot {
      */
     public static void prepare(MetadataSettings settings, Set<NodeName> forgotten) throws IOException {
         finish(settings);
-        new Rejoin(settings).undo();
-        int generation = GenerationFile.read(settings.folder());
-        if (!FileTree.exists(configuration(GroupFormation.groupFolder(settings, generation)))) {
+        if (!FileTree.exists(StoredLog.configuration(settings.log()))) {
             throw new IOException(
                     "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");
         }
         Set<NodeName> all = new TreeSet<>(forgotten);
-        ordered(settings.folder()).ifPresent(all::addAll);
-        // The order counts only with its generation, so a crash between the two files forces nothing.
-        String order =
-                (generation + 1) + all.stream().map(each -> "\n" + each.value()).collect(Collectors.joining());
-        new AtomicFile(settings.folder().resolve(ORDER)).write(order.getBytes(StandardCharsets.UTF_8));
-        GenerationFile.write(settings.folder(), generation + 1);
+        all.addAll(toForget(settings));
+        settings.files().orderForcedStart(all);
         finish(settings);
     }
 
     /** The metadata that a forced start would begin with, without the nodes that it is to forget. */
     public static ClusterImage preview(MetadataSettings settings) throws IOException {
-        ClusterImage image = StoredLog.image(new Rejoin(settings).log());
-        for (NodeName each : ordered(settings.folder()).orElse(List.of())) {
+        ClusterImage image = StoredLog.image(settings.log());
+        for (NodeName each : toForget(settings)) {
             ClusterNode node = image.node(each);
             if (node != null) {
                 image = image.apply(image.index() + 1, new ClusterCommand.NodeDown(each, node.boot()))
@@ -86,15 +80,23 @@ public final class ForceBoot {
         return image;
     }
 
-    /** The nodes to forget, if a forced start is prepared and not {@link #done}. */
-    public static Optional<List<NodeName>> ordered(Path folder) throws IOException {
-        String generation = String.valueOf(GenerationFile.read(folder));
-        return new AtomicFile(folder.resolve(ORDER))
-                .read()
-                .map(content ->
-                        new String(content, StandardCharsets.UTF_8).lines().toList())
-                .filter(lines -> lines.indexOf(generation) == 0)
-                .map(lines -> lines.stream().skip(1).map(NodeName::new).toList());
+    private static List<NodeName> toForget(MetadataSettings settings) throws IOException {
+        return Objects.requireNonNullElse(settings.state().forced(), List.of());
+    }
+
+    /**
+     * Makes the next start return to the survivor of a forced start, and begins its report. The store is closed.
+     *
+     * @param held the number of messages in each stream of the journal
+     */
+    public static void returnTo(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> held)
+            throws IOException {
+        new ForceBootReport(MajorityReport.Copy.on(settings.node(), StoredLog.image(settings.log())).stream()
+                        .map(each -> new Line(each, Fate.MERGING, held.getOrDefault(each.replica(), 0L), 0))
+                        .toList())
+                .write(settings.folder());
+        settings.files().giveUpLog(settings.group(settings.state().generation()));
+        settings.files().adopt(survivor.generation());
     }
 
     /**
@@ -109,12 +111,6 @@ public final class ForceBoot {
             new AtomicFile(file).write(ImageBytes.encode(image));
         }
         return read(file);
-    }
-
-    /** The node leads all queues that it has. */
-    public static void done(Path folder) throws IOException {
-        Files.delete(folder.resolve(ORDER));
-        AtomicFile.fsyncFolder(folder);
     }
 
     /** The replicas that another node had at the forced starts of this one. */
@@ -144,31 +140,20 @@ public final class ForceBoot {
 
     /** Completes a preparation that was interrupted. */
     static void finish(MetadataSettings settings) throws IOException {
-        int generation = GenerationFile.read(settings.folder());
-        Path next = GroupFormation.groupFolder(settings, generation);
-        Path former = GroupFormation.groupFolder(settings, generation - 1);
-        if (generation == 0 || FileTree.exists(next) || !FileTree.exists(configuration(former))) {
-            return;
+        MemberState state = settings.state();
+        if (state.stage() == MemberState.Stage.FORCING) {
+            LOG.warn("force_boot: this node continues alone, in cluster generation {}", state.generation());
+            Path former = settings.group(state.generation() - 1);
+            // Only now: before the generation is raised, a crash would let that log vote in its former cluster.
+            settings.files().takeBackLog(former);
+            voteAlone(settings, former);
+            Files.move(former, settings.group(state.generation()), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.fsyncFolder(settings.folder());
         }
-        LOG.warn("force_boot: this node continues alone, in cluster generation {}", generation);
-        voteAlone(settings, former);
-        Files.move(former, next, StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncFolder(settings.folder());
     }
 
-    private static Path configuration(Path groupFolder) {
-        return groupFolder.resolve("current").resolve(CONFIGURATION);
-    }
-
-    /** The number of voters in a closed store, or the lower number during a change. It is 1 before a forced start, and 0 without a log. */
-    public static int voters(MetadataSettings settings) throws IOException {
-        if (ordered(settings.folder()).isPresent()) {
-            return 1;
-        }
-        Path group = GroupFormation.groupFolder(settings, GenerationFile.read(settings.folder()));
-        if (!FileTree.exists(configuration(group))) {
-            return 0;
-        }
+    /** The number of voters in a closed group, or the lower number during a change. */
+    public static int voters(Path group) throws IOException {
         RaftConfigurationProto voters = lastVoters(group).getConfigurationEntry();
         return voters.getOldPeersCount() == 0
                 ? voters.getPeersCount()
@@ -176,11 +161,7 @@ public final class ForceBoot {
     }
 
     private static LogEntryProto lastVoters(Path group) throws IOException {
-        LogEntryProto[] last = {
-            LogEntryProto.parseFrom(new AtomicFile(configuration(group))
-                    .read()
-                    .orElseThrow(() -> new IOException("no " + CONFIGURATION)))
-        };
+        LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configuration(group)))};
         // A change of the voters counts as soon as it is in the log. The file has only those that were applied.
         StoredLog.forEach(group, each -> {
             if (each.hasConfigurationEntry() && each.getIndex() > last[0].getIndex()) {
@@ -192,7 +173,6 @@ public final class ForceBoot {
 
     /** Makes this node the only voter of a closed group. */
     static void voteAlone(MetadataSettings settings, Path group) throws IOException {
-        AtomicFile file = new AtomicFile(configuration(group));
         LogEntryProto entry = lastVoters(group);
         RaftConfigurationProto voters = entry.getConfigurationEntry();
         RaftPeerProto peer = RaftLink.peer(settings.self()).getRaftPeerProto();
@@ -205,6 +185,6 @@ public final class ForceBoot {
                 .setIndex(entry.getIndex() + 1)
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(peer))
                 .build();
-        file.write(alone.toByteArray());
+        new AtomicFile(StoredLog.configuration(group)).write(alone.toByteArray());
     }
 }

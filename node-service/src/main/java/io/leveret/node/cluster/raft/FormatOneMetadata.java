@@ -66,9 +66,8 @@ public final class FormatOneMetadata {
         }
         for (Path each : MetadataFolder.groups(folder.resolve("..").normalize())) {
             if (each.getFileName().toString().startsWith("metadata-damaged-") && isFormatOne(each)) {
-                Files.deleteIfExists(folder.resolve("begun"));
-                Path group = GroupFormation.groupFolder(settings, GenerationFile.read(folder));
-                Files.move(each, group, StandardCopyOption.ATOMIC_MOVE);
+                settings.files().note(MemberState.Entry.NONE);
+                Files.move(each, settings.group(settings.state().generation()), StandardCopyOption.ATOMIC_MOVE);
                 AtomicFile.fsyncFolder(folder);
                 return;
             }
@@ -82,23 +81,19 @@ public final class FormatOneMetadata {
      * @throws IOException also when the files are damaged, or belong to another secret
      */
     public static ClusterImage convert(MetadataSettings from, MetadataSettings to) throws IOException {
-        int generation = GenerationFile.read(from.folder());
-        // A forced start that was interrupted has raised the generation, and not yet renamed the group.
-        boolean isHalfForced = generation > 0 && FileTree.isFolder(GroupFormation.groupFolder(from, generation - 1));
-        int ofGroup = isHalfForced ? generation - 1 : generation;
-        MetadataFolder.checkOwner(from, ofGroup);
-        Path source = GroupFormation.groupFolder(from, ofGroup);
-        Path target = GroupFormation.groupFolder(to, ofGroup);
+        MetadataFolder.refuseForeign(from);
+        MemberState state = from.state();
+        Path source = from.group(state.logGeneration());
+        Path target = to.group(state.logGeneration());
         try {
             convertGroup(source, target);
         } catch (CodecException e) {
             StoredFormat.refuseIfUnknown(source, e);
             throw damaged(from.folder(), e);
         }
-        for (String name : List.of("generation", "begun")) {
-            if (FileTree.exists(from.folder().resolve(name))) {
-                copy(from.folder().resolve(name), to.folder().resolve(name));
-            }
+        to.files().note(state.entry());
+        if (state.generation() > 0) {
+            to.files().adopt(state.generation());
         }
         AtomicFile.fsyncFolder(target);
         AtomicFile.fsyncFolder(to.folder());
@@ -118,7 +113,7 @@ public final class FormatOneMetadata {
             if (segment != null) {
                 convertSegment(segment, current.resolve(each.getFileName()));
             } else if (!FileTree.isFolder(each)) {
-                copy(each, current.resolve(each.getFileName()));
+                new AtomicFile(current.resolve(each.getFileName())).write(Files.readAllBytes(each));
             }
         }
         AtomicFile.fsyncFolder(current);
@@ -158,9 +153,5 @@ public final class FormatOneMetadata {
                 .setStateMachineLogEntry(
                         entry.getStateMachineLogEntry().toBuilder().setLogData(ByteString.copyFrom(marked)))
                 .build();
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        new AtomicFile(to).write(Files.readAllBytes(from));
     }
 }

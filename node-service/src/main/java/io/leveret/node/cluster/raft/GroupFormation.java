@@ -2,17 +2,15 @@ package io.leveret.node.cluster.raft;
 
 import io.leveret.model.Causes;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.raft.MemberState.Entry;
+import io.leveret.node.cluster.raft.MemberState.Stage;
 import io.leveret.node.runtime.AtomicFile;
-import io.leveret.node.runtime.FileTree;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -46,17 +44,11 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupFormation {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
-    private static final String FILE = "begun";
-    private static final String WITH_VOTERS = "with voters";
-    private static final String EMPTY = "empty";
-    private static final String JOINED = "joined";
-    private static final String JOINING = "joining";
-    private static final String LOST = "lost";
 
     private final MetadataSettings settings;
-    private final AtomicFile file;
+    private final MemberFiles files;
     private final RaftLink raft;
-    private final boolean hadLog;
+    private final Stage atStart;
     private volatile int generation;
     private boolean isBegun;
     private boolean isComplete;
@@ -65,57 +57,16 @@ final class GroupFormation {
     private final Set<RaftPeerId> foreign = new HashSet<>();
     private List<String> lastSilent = List.of();
 
-    /** @param begun see {@link #begun} */
-    GroupFormation(MetadataSettings settings, int generation, RaftLink raft, @Nullable Boolean begun) {
-        this.file = new AtomicFile(settings.folder().resolve(FILE));
+    GroupFormation(MetadataSettings settings, MemberState state, RaftLink raft) {
         this.settings = settings;
+        this.files = settings.files();
         this.raft = raft;
-        this.generation = generation;
-        this.isBegun = begun != null;
-        this.hadLog = isBegun;
-        this.isComplete = Boolean.TRUE.equals(begun);
+        this.atStart = state.stage();
+        this.generation = state.generation();
+        this.isBegun = hadLog();
+        this.isComplete = atStart == Stage.VOTER;
         this.isRecorded = isComplete;
-        raft.candidacy().learner(isBegun && !isComplete);
-    }
-
-    static Path groupFolder(MetadataSettings settings, int generation) {
-        return settings.folder()
-                .resolve(RaftLink.groupId(settings.clusterName(), generation)
-                        .getUuid()
-                        .toString());
-    }
-
-    /** Whether this node has become a voter with its data; null when there is no data. */
-    static @Nullable Boolean begun(MetadataSettings settings, int generation) throws IOException {
-        if (!FileTree.isFolder(groupFolder(settings, generation))) {
-            return null;
-        }
-        return !isNoted(settings.folder(), EMPTY);
-    }
-
-    /** Notes that this node had data, so that it never takes part in forming a new cluster. */
-    static void lost(MetadataSettings settings) throws IOException {
-        new AtomicFile(settings.folder().resolve(FILE)).write(LOST.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Notes that this node joins a cluster that exists, so that it never takes part in forming a new one. */
-    static void joining(Path folder) throws IOException {
-        new AtomicFile(folder.resolve(FILE)).write(JOINING.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Notes that this node has data, and must ask for its vote. */
-    static void rejoining(Path folder) throws IOException {
-        new AtomicFile(folder.resolve(FILE)).write(EMPTY.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** See {@link #lost}. */
-    static boolean isLost(Path folder) throws IOException {
-        return isNoted(folder, LOST);
-    }
-
-    private static boolean isNoted(Path folder, String word) throws IOException {
-        Optional<byte[]> content = new AtomicFile(folder.resolve(FILE)).read();
-        return content.isPresent() && new String(content.get(), StandardCharsets.UTF_8).equals(word);
+        raft.candidacy().learner(atStart == Stage.LEARNER);
     }
 
     /** The generation of this node's data. It is that of the cluster after {@link #step} has returned true. */
@@ -125,7 +76,7 @@ final class GroupFormation {
 
     /** Whether this node had a log when its store was opened. */
     boolean hadLog() {
-        return hadLog;
+        return atStart == Stage.VOTER || atStart == Stage.LEARNER;
     }
 
     /** Returns true when this node is a voter, or becomes one without further steps. */
@@ -175,13 +126,13 @@ final class GroupFormation {
         }
         if (isSomewhere) {
             beginEmpty();
-        } else if (!isUnknown && isLost(settings.folder())) {
+        } else if (!isUnknown && atStart == Stage.LOST) {
             throw new IOException(
                     "the metadata of this node was corrupt, and no other node has any. Restore the directory "
                             + settings.folder() + " of one node from a backup");
-        } else if (!isUnknown && !isNoted(settings.folder(), JOINING)) {
+        } else if (!isUnknown && atStart == Stage.NEW) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
-            begin(WITH_VOTERS, true);
+            begin(Entry.WITH_VOTERS);
             isRecorded = true;
             isComplete = true;
         } else if (!silent.equals(lastSilent)) {
@@ -194,15 +145,15 @@ final class GroupFormation {
     private void adopt(int found) throws IOException {
         if (found > generation) {
             LOG.info("the cluster is in generation {}", found);
-            GenerationFile.write(settings.folder(), found);
+            files.adopt(found);
             generation = found;
             raft.generation(found);
         }
     }
 
-    private void begin(String how, boolean isMember) throws IOException {
-        file.write(how.getBytes(StandardCharsets.UTF_8));
-        raft.addGroup(isMember);
+    private void begin(Entry how) throws IOException {
+        files.note(how);
+        raft.addGroup(how == Entry.WITH_VOTERS);
         AtomicFile.fsyncFolder(settings.folder());
         isBegun = true;
     }
@@ -233,7 +184,7 @@ final class GroupFormation {
         }
         LOG.info("this node joins as a learner, and votes when it has caught up");
         raft.candidacy().learner(true);
-        begin(EMPTY, false);
+        begin(Entry.EMPTY);
     }
 
     /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
@@ -263,7 +214,7 @@ final class GroupFormation {
         if (voters.hasElsewhere(raft.selfPeer())) {
             return raft.self();
         }
-        return Renaming.read(settings.folder())
+        return files.newName()
                 .map(each -> RaftPeerId.valueOf(each.from().value()))
                 .filter(voters::has)
                 .orElse(null);
@@ -288,7 +239,7 @@ final class GroupFormation {
     void noteIfRecorded(ClusterImage image) {
         try {
             if (!isRecorded && image.isMember(settings.node())) {
-                file.write(JOINED.getBytes(StandardCharsets.UTF_8));
+                files.note(Entry.JOINED);
                 isRecorded = true;
             }
         } catch (IOException e) {
@@ -321,7 +272,7 @@ final class GroupFormation {
     private void joinAgain(String why) {
         LOG.warn("this node rejoins the Raft group with its data, because {}", why);
         try {
-            rejoining(settings.folder());
+            files.note(Entry.EMPTY);
             isRecorded = false;
             isComplete = false;
         } catch (IOException e) {

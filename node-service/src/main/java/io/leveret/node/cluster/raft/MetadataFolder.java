@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +35,9 @@ public final class MetadataFolder {
     /** The folders of Raft groups in a folder. */
     static List<Path> groups(Path folder) throws IOException {
         List<Path> groups = new ArrayList<>();
-        if (FileTree.isFolder(folder)) {
-            try (Stream<Path> files = Files.list(folder)) {
-                for (Path each : files.sorted().toList()) {
-                    if (isGroup(each)) {
-                        groups.add(each);
-                    }
-                }
+        for (Path each : StoredLog.list(folder)) {
+            if (isGroup(each)) {
+                groups.add(each);
             }
         }
         return groups;
@@ -88,36 +83,12 @@ public final class MetadataFolder {
         }
     }
 
-    /** Whether the node has given up its log and waits for that of its cluster. Its journal still has its messages. */
-    public static boolean awaitsLog(Path folder) throws IOException {
-        return !hasLog(folder) && (GroupFormation.isLost(folder) || FileTree.exists(Rejoin.formerLog(folder)));
-    }
-
-    /** Makes the next start of a store without data wait for a cluster that exists, and never form one. */
-    public static void prepareToJoin(Path folder) throws IOException {
-        FileTree.createFolders(folder);
-        GroupFormation.joining(folder);
-    }
-
-    /**
-     * Prepares a closed store to vote under the new name. It may be repeated until the store has been opened.
-     *
-     * @param settings with the new name
-     */
-    public static void prepareNewName(MetadataSettings settings) throws IOException {
-        if (settings.voters().size() == 1) {
-            ForceBoot.voteAlone(settings, GroupFormation.groupFolder(settings, GenerationFile.read(settings.folder())));
-        } else {
-            GroupFormation.rejoining(settings.folder());
-        }
-    }
-
     /**
      * Refuses the log of another Raft group. The node would begin an empty log beside it, and then drop the messages of
      * all queues, because that log names none.
      */
-    static void checkOwner(MetadataSettings settings, int generation) throws IOException {
-        if (hasLog(settings.folder()) && !FileTree.isFolder(GroupFormation.groupFolder(settings, generation))) {
+    static void refuseForeign(MetadataSettings settings) throws IOException {
+        if (settings.state().stage() == MemberState.Stage.FOREIGN) {
             throw new IOException(
                     "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
                             + " node with the secret or cookie that it had before, or with an empty data directory");

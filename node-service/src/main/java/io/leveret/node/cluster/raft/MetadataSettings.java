@@ -1,11 +1,15 @@
 package io.leveret.node.cluster.raft;
 
 import io.leveret.model.NodeName;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +74,31 @@ public record MetadataSettings(
                 PROPOSAL_DEADLINE,
                 SNAPSHOT_ENTRIES,
                 null);
+    }
+
+    public MemberFiles files() {
+        return new MemberFiles(folder);
+    }
+
+    /** What the folder says now. */
+    public MemberState state() throws IOException {
+        return files().state(this::group);
+    }
+
+    /** The folder of the Raft group in a generation of the cluster. */
+    public Path group(int generation) {
+        return folder.resolve(groupId(clusterName, generation).getUuid().toString());
+    }
+
+    static RaftGroupId groupId(String clusterName, int generation) {
+        String name = "leveret metadata " + clusterName + " " + generation;
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The folder of the log that describes the journal. */
+    Path log() throws IOException {
+        MemberState state = state();
+        return state.hasFormerLog() ? files().formerLog : group(state.logGeneration());
     }
 
     /** Maximum election time-out. */

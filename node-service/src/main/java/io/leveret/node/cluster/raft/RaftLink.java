@@ -1,17 +1,16 @@
 package io.leveret.node.cluster.raft;
 
+import io.leveret.node.cluster.raft.MemberState.Stage;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.ListenException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -81,22 +80,14 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     private int stepDowns;
     private final PeerCalls peers;
 
-    /**
-     * @param isMember null when there is no data yet; else whether the data was begun with the list of voters
-     * @param answering see {@link RaftGuard}
-     */
-    RaftLink(
-            MetadataSettings settings,
-            int generation,
-            StateMachine.Registry machines,
-            @Nullable Boolean isMember,
-            Runnable answering)
+    /** @param answering see {@link RaftGuard} */
+    RaftLink(MetadataSettings settings, MemberState state, StateMachine.Registry machines, Runnable answering)
             throws IOException {
         RaftHostNames.register();
         RaftProperties properties = RaftTuning.of(settings);
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         clusterName = settings.clusterName();
-        groupId = groupId(clusterName, generation);
+        groupId = MetadataSettings.groupId(clusterName, state.generation());
         self = RaftPeerId.valueOf(settings.node().value());
         listenAddress =
                 new InetSocketAddress(settings.listenAddress(), settings.self().port());
@@ -107,21 +98,22 @@ final class RaftLink implements RaftCalls, AutoCloseable {
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setStateMachineRegistry(machines);
-        if (isMember != null) {
+        if (state.stage() == Stage.VOTER || state.stage() == Stage.LEARNER) {
             // The stored configuration replaces this one as soon as the group has agreed on one.
-            builder.setGroup(group(isMember)).setOption(RaftStorage.StartupOption.RECOVER);
+            builder.setGroup(group(state.stage() == Stage.VOTER)).setOption(RaftStorage.StartupOption.RECOVER);
         }
         server = builder.build();
         rpc = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
         rpc.addRaftPeers(voters);
         addresses.of(server, rpc);
-        peers = new PeerCalls(rpc, client, calls, () -> groupId, each -> groupId(settings.clusterName(), each));
+        peers = new PeerCalls(
+                rpc, client, calls, () -> groupId, each -> MetadataSettings.groupId(settings.clusterName(), each));
     }
 
     private Parameters parameters(MetadataSettings settings, Runnable answering) {
         Parameters parameters = new Parameters();
         RaftGuard guard = new RaftGuard(
-                groupId(settings.clusterName(), 0),
+                MetadataSettings.groupId(settings.clusterName(), 0),
                 () -> {
                     candidacy.review();
                     answering.run();
@@ -153,11 +145,6 @@ final class RaftLink implements RaftCalls, AutoCloseable {
 
     private boolean isOwnGroup(RaftRpcRequestProto request) {
         return request.getRaftGroupId().getId().equals(groupId.toByteString());
-    }
-
-    static RaftGroupId groupId(String clusterName, int generation) {
-        String name = "leveret metadata " + clusterName + " " + generation;
-        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
     }
 
     static RaftPeer peer(Voter voter) {
@@ -317,7 +304,7 @@ final class RaftLink implements RaftCalls, AutoCloseable {
     }
 
     void generation(int generation) {
-        groupId = groupId(clusterName, generation);
+        groupId = MetadataSettings.groupId(clusterName, generation);
     }
 
     /** Removes one of the voters. Only for the Raft leader. */

@@ -111,18 +111,13 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         FileTree.createFolders(settings.folder());
 
         ForceBoot.finish(settings);
-        int generation = GenerationFile.read(settings.folder());
-        MetadataFolder.checkOwner(settings, generation);
-        DamagedMetadata.setAside(settings, generation, identity.boot());
-        Boolean begun = GroupFormation.begun(settings, generation);
+        MetadataFolder.refuseForeign(settings);
+        DamagedMetadata.setAside(settings, identity.boot());
+        MemberState state = settings.state();
         this.raft = new RaftLink(
-                settings,
-                generation,
-                group -> new MetadataStateMachine(new Applying(), faults),
-                begun,
-                commits::written);
+                settings, state, group -> new MetadataStateMachine(new Applying(), faults), commits::written);
         this.upkeep = new RaftUpkeep(raft, settings.snapshotEntries(), clock.nanoTime());
-        this.formation = new GroupFormation(settings, generation, raft, begun);
+        this.formation = new GroupFormation(settings, state, raft);
         this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
         this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
         this.majority = new MajorityKeeper(

@@ -3,26 +3,20 @@ package io.leveret.node.cluster.raft;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.MirroringPolicy;
-import io.leveret.node.broker.message.CodecException;
-import io.leveret.node.broker.message.RecordReader;
-import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterEdit;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
-import io.leveret.node.runtime.AtomicFile;
+import io.leveret.node.cluster.raft.MemberFiles.NewName;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The order to give a node another name. It stays in the metadata folder until the cluster has applied it, so a start
+ * Gives a node another name. The order stays in the metadata folder until the cluster has applied it, so a start
  * that was interrupted goes on with it:
  *
  * <pre>
@@ -31,20 +25,8 @@ import java.util.concurrent.ExecutionException;
  *
  * <p>The journal needs no change, because it knows nodes by their numbers.
  */
-public record Renaming(NodeName from, NodeName to) {
-    private static final String FILE = "renaming";
-
-    /** The order in a metadata folder, if there is one. */
-    public static Optional<Renaming> read(Path folder) throws IOException {
-        try {
-            return new AtomicFile(folder.resolve(FILE))
-                    .read()
-                    .map(RecordReader::ofSealed)
-                    .map(in -> new Renaming(new NodeName(in.getText()), new NodeName(in.getText())));
-        } catch (CodecException e) {
-            throw new IOException(folder.resolve(FILE) + " is corrupt. Restore it from a backup, or reset the node", e);
-        }
-    }
+public final class Renaming {
+    private Renaming() {}
 
     /**
      * Blocks until the cluster has applied the order in a folder, if there is one.
@@ -52,9 +34,9 @@ public record Renaming(NodeName from, NodeName to) {
      * @param store has caught up
      * @param aborted ends the waiting when it fails
      */
-    public static void finish(Path folder, MetadataStore store, CompletableFuture<?> aborted)
+    public static void finish(MemberFiles files, MetadataStore store, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
-        Renaming order = read(folder).orElse(null);
+        NewName order = files.newName().orElse(null);
         if (order == null) {
             return;
         }
@@ -63,13 +45,20 @@ public record Renaming(NodeName from, NodeName to) {
                     .handle((outcome, failure) -> true);
             CompletableFuture.anyOf(aborted, answered.toCompletableFuture()).get();
         }
-        delete(folder);
+        files.removeNewName();
     }
 
-    /** The order is carried out, or withdrawn. */
-    public static void delete(Path folder) throws IOException {
-        Files.delete(folder.resolve(FILE));
-        AtomicFile.fsyncFolder(folder);
+    /**
+     * Prepares a closed store to vote under the new name. It may be repeated until the store has been opened.
+     *
+     * @param settings with the new name
+     */
+    public static void prepare(MetadataSettings settings) throws IOException {
+        if (settings.voters().size() == 1) {
+            ForceBoot.voteAlone(settings, settings.group(settings.state().generation()));
+        } else {
+            settings.files().note(MemberState.Entry.EMPTY);
+        }
     }
 
     /**
@@ -78,12 +67,13 @@ public record Renaming(NodeName from, NodeName to) {
      * @param settings those of the node to rename, whose store is closed
      * @throws IOException says what stands in the way
      */
-    public void store(MetadataSettings settings) throws IOException {
+    public static void order(MetadataSettings settings, NodeName to) throws IOException {
+        NodeName from = settings.node();
         ClusterImage image = ForceBoot.preview(settings);
         if (image.isMember(to)) {
             throw new IOException("node " + to + " already exists in the cluster. Choose another name");
         }
-        if (image.node(from) == null || ForceBoot.ordered(settings.folder()).isPresent()) {
+        if (image.node(from) == null || settings.state().forced() != null) {
             throw new IOException("this node has not finished starting. Run start_app first");
         }
         if (!new FeatureFlags(image).isEnabled(Feature.NODE_RENAMING)) {
@@ -94,15 +84,12 @@ public record Renaming(NodeName from, NodeName to) {
             throw new IOException(
                     "the other node would have no majority without this one. Add a third node or a witness first");
         }
-        checkPolicies(image);
-        RecordWriter out = new RecordWriter();
-        out.putText(from.value());
-        out.putText(to.value());
-        new AtomicFile(settings.folder().resolve(FILE)).write(out.sealed());
+        checkPolicies(image, from, to);
+        settings.files().store(new NewName(from, to));
     }
 
     /** A policy that has only the former name would take the node's replicas away. */
-    private void checkPolicies(ClusterImage image) throws IOException {
+    private static void checkPolicies(ClusterImage image, NodeName from, NodeName to) throws IOException {
         ClusterEdit cluster = new ClusterEdit(image, image.index());
         for (QueueName queue : image.placements().keySet()) {
             MirroringPolicy policy = cluster.mirroring(queue);

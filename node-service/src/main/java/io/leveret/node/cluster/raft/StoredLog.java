@@ -119,7 +119,12 @@ final class StoredLog {
                 .orElse(null);
     }
 
-    private static List<Path> list(Path folder) throws IOException {
+    /** The file in which Ratis keeps the voters that it has applied. */
+    static Path configuration(Path group) {
+        return group.resolve("current").resolve("raft-meta.conf");
+    }
+
+    static List<Path> list(Path folder) throws IOException {
         if (!FileTree.isFolder(folder)) {
             return List.of();
         }

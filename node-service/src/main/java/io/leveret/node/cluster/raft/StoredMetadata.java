@@ -32,7 +32,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
     public static StoredMetadata read(MetadataSettings settings) {
         Map<Long, QueueDefinition> queues = new HashMap<>();
         try {
-            ClusterImage last = StoredLog.replay(new Rejoin(settings).log(), (delta, image) -> {
+            ClusterImage last = StoredLog.replay(settings.log(), (delta, image) -> {
                 if (delta.isReload()) {
                     queues.putAll(of(image).queues);
                 }
@@ -49,7 +49,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
 
     /** As {@link #read}, with the queues of an earlier snapshot: a node that has left its cluster has deleted its own. */
     public static StoredMetadata readWithEarlier(MetadataSettings settings) throws IOException {
-        return read(settings).plus(of(StoredLog.oldest(new Rejoin(settings).log())));
+        return read(settings).plus(of(StoredLog.oldest(settings.log())));
     }
 
     /** With the queues that only the other one knows. */

@@ -30,7 +30,7 @@ class FormatOneMetadataTest {
     @BeforeEach
     void unpack() throws IOException {
         StoredNode.unpack("format-1-mirrored-metadata.zip", folder.resolve("old"));
-        group = GroupFormation.groupFolder(settings("old"), 0);
+        group = settings("old").group(0);
         Files.move(MetadataFolder.groups(settings("old").folder()).get(0), group);
     }
 

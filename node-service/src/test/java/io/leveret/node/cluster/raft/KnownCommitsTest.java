@@ -32,7 +32,7 @@ class KnownCommitsTest extends MetadataStores {
     @Test
     void onlyTheSameEntryOfTheSameGenerationIsCommitted() throws Exception {
         electionMin = Duration.ofMinutes(10);
-        try (RaftLink link = new RaftLink(settings("a@host"), 0, group -> new BaseStateMachine(), true, () -> {})) {
+        try (RaftLink link = new RaftLink(settings("a@host"), VOTER, group -> new BaseStateMachine(), () -> {})) {
             link.start();
             RaftLog log = link.division().getRaftLog();
             get(log.appendEntry(LogEntryProto.newBuilder()

@@ -46,11 +46,11 @@ class LeaderAppendsTest extends MetadataStores {
         await().until(() -> stores.get(away).image().vhost(new VhostName("in the log")) != null);
         stop(away);
         // As after a kill, which writes no snapshot.
-        Path snapshots = GroupFormation.groupFolder(settings(away), 0).resolve("sm");
+        Path snapshots = settings(away).group(0).resolve("sm");
         FileTree.delete(snapshots);
         FileTree.createFolders(snapshots);
         await().until(() -> get(leader.raft().strikeOut(RaftPeerId.valueOf(away))));
-        GroupFormation.rejoining(settings(away).folder());
+        settings(away).files().note(MemberState.Entry.EMPTY);
 
         get(start(away));
 

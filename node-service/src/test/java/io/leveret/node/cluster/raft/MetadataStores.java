@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts metadata stores that form one Raft group, each in a folder of its own. */
 abstract class MetadataStores {
     static final List<String> NAMES = List.of("a@host", "b@host", "c@host");
+    static final MemberState VOTER =
+            new MemberState(false, 0, MemberState.Log.OWN, MemberState.Entry.WITH_VOTERS, false, false, null);
 
     @TempDir
     Path folder;

@@ -24,7 +24,7 @@ class RaftFsyncsTest extends MetadataStores {
             get(each.submit(vhost("v")));
             get(each.takeSnapshot());
         }
-        String group = GroupFormation.groupFolder(settings(follower), 0).toString();
+        String group = settings(follower).group(0).toString();
 
         List<String> joining = Fsyncs.during(() -> get(start(follower)));
         assertThat(stores.get(follower).image().vhost(new VhostName("v"))).isNotNull();

@@ -19,7 +19,7 @@ class RaftGuardTest extends MetadataStores {
         voters = voters.subList(0, 1);
         get(start("a@host"));
         RaftPeer node = stores.get("a@host").raft().selfPeer();
-        RaftGroup guessed = RaftGroup.valueOf(RaftLink.groupId("a guess", 0), node);
+        RaftGroup guessed = RaftGroup.valueOf(MetadataSettings.groupId("a guess", 0), node);
         RaftProperties patient = new RaftProperties();
         RaftClientConfigKeys.Rpc.setRequestTimeout(patient, TimeDuration.ONE_MINUTE);
 

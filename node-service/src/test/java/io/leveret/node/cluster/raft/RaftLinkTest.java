@@ -77,7 +77,7 @@ class RaftLinkTest {
                         folder.resolve(each.node().value()),
                         "test",
                         Duration.ofSeconds(1));
-                links.add(new RaftLink(settings, 0, group -> new BaseStateMachine(), true, () -> {
+                links.add(new RaftLink(settings, MetadataStores.VOTER, group -> new BaseStateMachine(), () -> {
                     if (links.get(own).division().getRaftLog().getFlushIndex() >= 0
                             && isLost.compareAndSet(false, true)) {
                         RaftLink leader = links.get(1 - own);
@@ -112,6 +112,6 @@ class RaftLinkTest {
                 folder,
                 "test",
                 Duration.ofSeconds(1));
-        return new RaftLink(settings, 0, group -> new BaseStateMachine(), null, () -> {});
+        return new RaftLink(settings, settings.state(), group -> new BaseStateMachine(), () -> {});
     }
 }

@@ -6,9 +6,9 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import org.junit.jupiter.api.Test;
 
-class ClaimsTest {
+class RosterTest {
     private static boolean mustYield(String own, String other, String caller) {
-        return Claims.mustYield(roster("own", own), roster("other", other), new NodeName(caller));
+        return roster("own", own).mustYieldTo(roster("other", other), new NodeName(caller));
     }
 
     private static Roster roster(String id, String names) {

@@ -1,9 +1,11 @@
-package io.leveret.node.cluster.discovery;
+package io.leveret.node.lifecycle;
 
 import io.leveret.model.Causes;
+import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.Worker;
 import java.io.IOException;
@@ -15,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Follows the members in the metadata: it keeps the roster file up to date, and tells a listener. Has its own thread. */
-public final class RosterKeeper implements AutoCloseable {
+final class RosterKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RosterKeeper.class);
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final MetadataStore store;
-    private final RosterFile file;
+    private final MemberFiles files;
     private final String clusterId;
     private final Consumer<Roster> listener;
     private final Worker worker;
@@ -32,10 +34,10 @@ public final class RosterKeeper implements AutoCloseable {
      * @param store has caught up, and has the address of this node
      * @param listener gets the roster at first, and after each change
      */
-    public RosterKeeper(
-            MetadataStore store, RosterFile file, String clusterId, Consumer<Roster> listener, FaultHandler faults) {
+    RosterKeeper(
+            MetadataStore store, MemberFiles files, String clusterId, Consumer<Roster> listener, FaultHandler faults) {
         this.store = store;
-        this.file = file;
+        this.files = files;
         this.clusterId = clusterId;
         this.listener = listener;
         worker = Worker.start("roster", this::step, faults);
@@ -56,7 +58,7 @@ public final class RosterKeeper implements AutoCloseable {
         if (!roster.equals(stored) && roster.has(store.localNode())) {
             listener.accept(roster);
             try {
-                file.write(roster);
+                files.store(roster);
             } catch (IOException e) {
                 LOG.warn("cannot save the member list, will retry: {}", Causes.describe(e));
                 return RETRY_NANOS;
