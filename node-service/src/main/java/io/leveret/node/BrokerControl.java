@@ -91,8 +91,7 @@ final class BrokerControl {
                 new AlarmThresholds(parts.memory, parts.disk),
                 parts.amqp.connections()::closeConnection,
                 parts.planner,
-                new MessageMoves(config.nodeName(), base.store(), base.clock(), parts.vhosts),
-                parts.bridges,
+                new MessageMoves(config.nodeName(), base.store(), base.clock(), parts.vhosts, parts.pool), parts.bridges,
                 parts.links,
                 config.shovels(),
                 config.firstStart().newVhosts(),
@@ -102,8 +101,7 @@ final class BrokerControl {
                 config.shown(),
                 () -> certificates(config),
                 base.version(),
-                base.randomness(),
-                base.loops().next());
+                base.randomness(), parts.pool, base.loops().next());
     }
 
     private static List<ListenerCertificates> certificates(NodeConfig config) {

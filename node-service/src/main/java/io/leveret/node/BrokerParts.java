@@ -36,7 +36,7 @@ import io.leveret.node.journal.Journal;
 import io.leveret.node.passive.LinkServer;
 import io.leveret.node.passive.LinkServices;
 import io.leveret.node.passive.ReplicationLinks;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
@@ -96,6 +96,7 @@ final class BrokerParts {
     final Bridges bridges;
     final ReplicationLinks links;
     final ClusterPlanner planner = new ClusterPlanner();
+ final MessagePool pool = new MessagePool(this::poolBytes);
 
     /** @param opened takes the parts that must be closed */
     BrokerParts(Base base, AmqpServerConfig listeners, CloseStack opened, FaultHandler faults) throws IOException {
@@ -128,11 +129,11 @@ final class BrokerParts {
         amqp = opened.add(new AmqpServer(
                 listeners,
                 new BrokerServices(
-                        vhosts, authenticator, permissions, usage, server::answer, base.journal()::isCongested),
+                        vhosts, authenticator, permissions, usage, server::answer, pool, base.journal()::isCongested),
                 loops,
                 clock,
                 faults));
-        amqp.shareHeapWith(() -> store.limits().used(store.cluster()));
+        amqp.shareHeapWith(this::definitionBytes);
         store.limits().shareHeapWith(amqp::clientBytes);
         usage.listenTo(transport, loops.next(), amqp.connections());
         amqp.connections().forgetDeletedExchanges(store);
@@ -151,6 +152,14 @@ final class BrokerParts {
         alarms.recordIn(timeline);
         bridges = opened.add(newBridges());
         links = opened.add(new ReplicationLinks(linked));
+    }
+
+    private long definitionBytes() {
+        return base.store().limits().used(base.store().cluster());
+    }
+
+    private long poolBytes() {
+        return HeapShare.messagesBeside(definitionBytes() + amqp.clientBytes(), HeapShare.heapBytes());
     }
 
     /** It lies beside the metadata, because a node that leaves its cluster must lose both. */
@@ -195,7 +204,7 @@ final class BrokerParts {
                         vhosts,
                         permissions,
                         base.config().limits().server().messageBytesMax(),
-                        new BytePool(HeapShare.BRIDGES.bytes()),
+                        pool,
                         base.data(),
                         loop,
                         base.clock(),

@@ -29,9 +29,6 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     /** A wait for memory is shown when it has lasted this long. */
     private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Without confirms, what waits for the target's socket has left its source. With them, the memory pool bounds it. */
-    private static final long UNSENT_BYTES_MAX = 64 << 10;
-
     /** Definitions are compared with those of the source every so many seconds, and after a failure less often. */
     private static final int DEFINITIONS_SECONDS = 10;
 
@@ -280,7 +277,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     }
 
     void checkComplete() {
-        if (!isClosed && transfer != null && transfer.isComplete() && unsentBytes() == 0) {
+        if (!isClosed && transfer != null && transfer.isComplete() && (plan().ackMode() == AckMode.ON_CONFIRM || !Objects.requireNonNull(target).hasUnsent())) {
             LOG.info("{} has moved all {} messages", plan().shown(), transfer.published());
             owner.completed();
         }
@@ -341,15 +338,10 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         }
     }
 
-    private long unsentBytes() {
-        return plan().ackMode() == AckMode.ON_CONFIRM
-                ? 0
-                : Objects.requireNonNull(target).unsentBytes();
-    }
-
     @Override
     public boolean isWritable() {
-        return unsentBytes() < UNSENT_BYTES_MAX;
+        return plan().ackMode() == AckMode.ON_CONFIRM
+                || Objects.requireNonNull(target).isWritable();
     }
 
     @Override

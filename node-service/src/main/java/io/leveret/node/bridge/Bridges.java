@@ -12,7 +12,7 @@ import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.TaskOwner;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.NodeClock;
@@ -64,7 +64,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
             VirtualHosts vhosts,
             Permissions permissions,
             int messageBytesMax,
-            BytePool memory,
+            MessagePool memory,
             Path data,
             SerialExecutor executor,
             NodeClock clock,

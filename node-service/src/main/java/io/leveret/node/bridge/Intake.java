@@ -3,7 +3,7 @@ package io.leveret.node.bridge;
 import io.leveret.model.Causes;
 import io.leveret.node.amqp.client.BodySink;
 import io.leveret.node.amqp.client.Delivery;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.Interruption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the deliveries of another broker, and hands them to the bridge in their order. A body is read into memory only
- * if the pool of all bridges has room. Otherwise it waits in the {@link Spool}, because a broker closes a connection that
+ * if the {@link MessagePool} has room. Otherwise it waits in the {@link Spool}, because a broker closes a connection that
  * is not read, and other bridges may share it. Any thread. Bound: the prefetch of the source.
  */
-final class Intake implements BytePool.Holder {
+final class Intake implements MessagePool.Holder {
     /** The objects around a message, and its names. */
     private static final int MESSAGE_BYTES = 512;
 
@@ -30,7 +30,7 @@ final class Intake implements BytePool.Holder {
 
     private final Source.Listener hears;
     private final Spool spool;
-    private final BytePool.Share memory;
+    private final MessagePool.Share memory;
     /** Guarded by this, like the fields below. */
     private final HeldBytes held = new HeldBytes();
 
@@ -38,10 +38,10 @@ final class Intake implements BytePool.Holder {
     private Spool.@Nullable Entry incomplete;
     private boolean isClosed;
 
-    Intake(Source.Listener hears, BytePool pool, Spool spool) {
+    Intake(Source.Listener hears, MessagePool pool, Spool spool) {
         this.hears = hears;
         this.spool = spool;
-        this.memory = pool.share(this);
+        this.memory = pool.share(MessagePool.Use.BRIDGES, this);
     }
 
     /** @return null if neither memory nor spool has had room for a while */

@@ -8,7 +8,7 @@ import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.vhost.VirtualHost;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.Set;
 import java.util.function.Function;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A queue or an exchange of this cluster as the source of a bridge. */
 final class LocalSource implements Source {
-    private final BytePool memory;
+    private final MessagePool memory;
     private final LocalBroker broker;
     private final BridgePlan plan;
     private final BrokerAddress address;
@@ -31,7 +31,7 @@ final class LocalSource implements Source {
     /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
     LocalSource(
             LocalBroker broker,
-            BytePool memory,
+            MessagePool memory,
             BridgePlan plan,
             BrokerAddress address,
             Function<String, Set<UpstreamBinding>> bindings) {
@@ -119,13 +119,13 @@ final class LocalSource implements Source {
     }
 
     /** Owned by the event loop. */
-    private final class Consumer implements Subscriber, BytePool.Holder {
+    private final class Consumer implements Subscriber, MessagePool.Holder {
         private final Listener listener;
         private final HeldBytes held = new HeldBytes();
-        private final BytePool.Share share = memory.share(this);
+        private final MessagePool.Share share = memory.share(MessagePool.Use.BRIDGES, this);
         private @Nullable Subscription subscription;
         /** Stands for the size of the next delivery, which the queue does not tell. */
-        private volatile int lastBytes = 1;
+        private volatile int lastBytes = MessagePool.SMALL_BYTES + 1;
 
         private volatile boolean isPaused;
         private long lowest = 1;

@@ -1,5 +1,7 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.runtime.MessagePool;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.AccessRefusedException;
@@ -27,17 +29,18 @@ import org.jspecify.annotations.Nullable;
 
 /** An exchange or a queue of this cluster as the target of a bridge. */
 final class LocalTarget implements Target {
-    private static final int KIB = 1024;
-    /** How much may wait for the answers of queues. A larger message goes alone. */
-    private static final int UNANSWERED_KIB_MAX = 32 * KIB;
-
     private static final long ALARM_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final LocalBroker broker;
     private final BridgePlan plan;
     private final BrokerAddress address;
     private final Confirms confirms;
-    private final Semaphore room = new Semaphore(UNANSWERED_KIB_MAX);
+    /** Without confirms a message has left its source, and its share, before the queues answer. */
+    private final MessagePool.Share unanswered;
+
+    private final AtomicInteger underWay = new AtomicInteger();
+    private volatile int lastBytes = 1;
+
     private @Nullable PublishPath path;
     private @Nullable Listener listener;
     private volatile @Nullable QueueHandle handle;
@@ -46,10 +49,11 @@ final class LocalTarget implements Target {
     /** The queues that have refused a message, by its tag. A retry goes only to these. */
     private final Map<Long, Routed> refused = new ConcurrentHashMap<>();
 
-    LocalTarget(LocalBroker broker, BridgePlan plan, BrokerAddress address) {
+    LocalTarget(LocalBroker broker, MessagePool memory, BridgePlan plan, BrokerAddress address) {
         this.broker = broker;
         this.plan = plan;
         this.address = address;
+ this.unanswered = memory.share(MessagePool.Use.BRIDGES);
         // The source delivers again what is not acknowledged, to the next run of this bridge.
         this.confirms = broker.vhosts().confirms(broker.executor(), plan.ackMode() == AckMode.ON_CONFIRM);
     }
@@ -131,18 +135,33 @@ final class LocalTarget implements Target {
                 : routed.queues().isEmpty()) {
             listener().unroutable();
         }
-        int kib = Math.min(UNANSWERED_KIB_MAX, 1 + message.memoryBytes() / KIB);
-        try {
-            room.acquire(kib);
-        } catch (InterruptedException e) {
-            Interruption.keep();
-            return;
+        int bytes = plan.ackMode() == AckMode.ON_CONFIRM ? 0 : message.memoryBytes();
+        if (bytes > 0) {
+            lastBytes = bytes;
+            underWay.incrementAndGet();
+            unanswered.take(bytes);
         }
         broker.executor()
                 .execute(() -> confirms.publish(path(), routed, isRepeated, refusing -> {
-                    room.release(kib);
+                    if (bytes > 0) {
+                        unanswered.release(bytes);
+                        if (underWay.decrementAndGet() == 0) {
+                            listener().sent();
+                        }
+                    }
                     answered(tag, routed, refusing, again != null);
                 }));
+    }
+
+    /** One message may always go: its source has drawn its memory. */
+    @Override
+    public boolean isWritable() {
+        return underWay.get() == 0 || unanswered.fits(lastBytes);
+    }
+
+    @Override
+    public boolean hasUnsent() {
+        return false;
     }
 
     private Routed destinations(long tag, Message message) {

@@ -2,7 +2,7 @@ package io.leveret.node.bridge;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ends of one bridge, in this cluster or at another broker.
  *
- * @param memory for the messages that all bridges of this node hold
+ 
  * @param counter of the messages that all bridges of this node have moved
  */
 record NodeEnds(
         LocalBroker broker,
         RemoteConnections connections,
-        BytePool memory,
+        MessagePool memory,
         Spool spool,
         Definitions definitions,
         FollowedDefinitions followed,
@@ -41,7 +41,7 @@ record NodeEnds(
     @Override
     public Target target(BridgePlan plan, BrokerAddress address) {
         return address.isLocal()
-                ? new LocalTarget(broker, plan, address)
+                ? new LocalTarget(broker, memory, plan, address)
                 : new RemoteTarget(connections, plan, address);
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.standby.Lease;
 import io.leveret.node.amqp.client.BodySink;
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
@@ -8,7 +9,7 @@ import io.leveret.node.amqp.client.Delivery;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -20,7 +21,7 @@ final class RemoteSource implements Source {
     private final BridgePlan plan;
     private final BrokerAddress address;
     private final Function<String, Set<UpstreamBinding>> bindings;
-    private final BytePool memory;
+    private final MessagePool memory;
     private final Spool spool;
     private final PrefetchBySize sizes;
     private int prefetch;
@@ -35,7 +36,7 @@ final class RemoteSource implements Source {
     /** @param bindings the right bindings of a {@link SourcePlace.Copy} now */
     RemoteSource(
             RemoteConnections connections,
-            BytePool memory,
+            MessagePool memory,
             Spool spool,
             BridgePlan plan,
             BrokerAddress address,
@@ -191,7 +192,7 @@ final class RemoteSource implements Source {
 
     /** Only a new consumer gets a new prefetch. */
     private void fitPrefetch(String last) throws ClientException {
-        int fitting = sizes.fitting(prefetch, memory.fairBytes());
+        int fitting = sizes.fitting(prefetch, memory.fairBytes(MessagePool.Use.BRIDGES));
         if (fitting != prefetch) {
             cancel(last);
             prefetch = fitting;

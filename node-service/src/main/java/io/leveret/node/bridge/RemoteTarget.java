@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.node.standby.Lease;
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientConnection;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** An exchange or a queue of another broker as the target of a bridge. */
 final class RemoteTarget implements Target {
     private static final QueueDemand ALWAYS = new QueueDemand(0, 1, true);
+
+    /** Without confirms, what waits for the socket has left its source. With them, the memory pool bounds it. */
+    private static final long UNSENT_BYTES_MAX = 64 << 10;
 
     private final RemoteConnections connections;
     private final BridgePlan plan;
@@ -171,7 +175,16 @@ final class RemoteTarget implements Target {
     }
 
     @Override
-    public long unsentBytes() {
+    public boolean isWritable() {
+        return unsentBytes() < UNSENT_BYTES_MAX;
+    }
+
+    @Override
+    public boolean hasUnsent() {
+        return unsentBytes() > 0;
+    }
+
+    private long unsentBytes() {
         Publishes current = publishes;
         return current == null ? 0 : current.channel.unsentBytes();
     }

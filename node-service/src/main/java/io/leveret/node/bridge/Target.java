@@ -33,7 +33,7 @@ interface Target {
         /** The broker accepts no publishes now (true), or accepts them again. */
         void blocked(boolean isBlocked);
 
-        /** {@link Target#unsentBytes} has fallen to 0. */
+        /** The target has caught up: see {@link Target#isWritable}. */
         void sent();
 
         /** Publishes can no longer be confirmed. */
@@ -49,10 +49,11 @@ interface Target {
      */
     void publish(long tag, Message message, boolean isRepeated);
 
-    /** The size of the publishes that wait to be written to another broker. */
-    default long unsentBytes() {
-        return 0;
-    }
+    /** For a bridge without confirms: whether it may publish more. After false, {@link Listener#sent} follows. */
+    boolean isWritable();
+
+    /** Whether publishes wait to be written to another broker. */
+    boolean hasUnsent();
 
     /**
      * Whether the consumers of the target queue wait for messages. Does not block, and may be called on any thread.

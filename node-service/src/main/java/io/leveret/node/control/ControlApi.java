@@ -1,5 +1,8 @@
 package io.leveret.node.control;
 
+import io.leveret.node.runtime.MessagePool;
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.control.scope.ControlScope;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.control.definitions.DefinitionsResource;
 import io.leveret.node.control.http.ControlServlet;
@@ -66,8 +69,11 @@ public final class ControlApi {
         byte[] name = new byte[RECEIVER_BYTES];
         randomness.fill(name);
         RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name), tls);
-        return new ControlServlet(
-                guard, RecordedRoutes.of(routes(resources, clock), resources), RequestMemory.ofThisProcess());
+        MessagePool withoutBroker = new MessagePool(HeapShare.MESSAGES::bytes);
+        return new ControlServlet(guard, RecordedRoutes.of(routes(resources, clock), resources), () -> {
+            ControlScope scope = node.scope();
+            return scope == null ? withoutBroker : scope.memory();
+        });
     }
 
     static Routes routes(Resources resources, NodeClock clock) {

@@ -18,7 +18,7 @@ final class FileWindow {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileWindow.class);
 
-    private long unremarkableBytes = 2 * HeapShare.LARGE_BODIES.bytes();
+    private long unremarkableBytes = 2 * HeapShare.LARGEST_BODY.bytes();
     private ByteBuffer buffer;
     private @Nullable LogFile file;
     private long start;
@@ -194,7 +194,7 @@ final class FileWindow {
                             + " with an OutOfMemoryError, start it with -Xmx{}m in LEVERET_JAVA_OPTS",
                     bytes >> 20,
                     HeapShare.heapBytes() >> 20,
-                    ((bytes >> 20) + 1) * (HeapShare.heapBytes() / HeapShare.LARGE_BODIES.bytes()));
+                    ((bytes >> 20) + 1) * (HeapShare.heapBytes() / HeapShare.LARGEST_BODY.bytes()));
         }
     }
 

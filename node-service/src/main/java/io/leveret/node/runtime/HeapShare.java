@@ -2,7 +2,7 @@ package io.leveret.node.runtime;
 
 /**
  * The memory plan of a node: every limit that is a part of the heap. docs/operating/alarms.md has it for operators, and
- * {@code HeapShareTest} says which shares fit into the heap together. Pure.
+ * {@code HeapShareTest} checks that the shares fit into the heap together. Pure.
  */
 public enum HeapShare {
     /** {@link #DEFINITIONS} and {@link #CLIENTS} together. */
@@ -18,26 +18,20 @@ public enum HeapShare {
      * would lengthen pauses, and stay resident.
      */
     QUEUED_BODIES(1, 10, 64),
-    /** The messages that all bridges hold until their targets confirm. */
-    BRIDGES(1, 8),
-    /** Publishes of clients that their queues have not answered. */
-    PUBLISHES(1, 8, 32),
+    /** The {@link MessagePool}, unless the objects leave less: see {@link #messagesBeside}. */
+    MESSAGES(1, 4),
+    /** {@link #OBJECTS} and {@link #MESSAGES} together. */
+    OBJECTS_AND_MESSAGES(3, 4),
     /**
-     * Large bodies that are being received, and by default the largest one. A body is in memory up to three times
-     * (received, in the journal's write buffer, in a segment's), and a leader may receive one from each node.
+     * By default the largest body. It is in memory up to three times (received, in the journal's write buffer, in a
+     * segment's), and a leader may receive one from each node.
      */
-    LARGE_BODIES(1, 16),
-    /** Medium bodies that are being received. */
-    MEDIUM_BODIES(1, 16),
-    /** Publishes that wait for the commit of their transaction. */
-    TRANSACTIONS(1, 8),
+    LARGEST_BODY(1, 16),
     /** Records that wait to be written to the journal. */
     JOURNAL(1, 32, 32),
-    /** Requests to the control API, and their responses. */
-    REQUESTS(1, 8),
-    /** The one large message that a restore is joining. The journal and the links to mirrors need room for it, too. */
+    /** The largest body of a restore. The journal and the links to mirrors need room for it, too. */
     RESTORED_BODY(1, 4, 128),
-    /** What waits for a peer that does not read. Beyond this its link is closed. */
+    /** What waits in direct memory for a peer that does not read. Beyond this its link is closed. */
     STALLED_LINK(1, 4, 128);
 
     private final int parts;
@@ -66,6 +60,13 @@ public enum HeapShare {
 
     public long of(long heapBytes) {
         return Math.min(bytesMax, heapBytes / whole * parts);
+    }
+
+    /** The size of the {@link MessagePool} while definitions and clients take so much. */
+    public static long messagesBeside(long objectBytes, long heapBytes) {
+        return Math.min(
+                MESSAGES.of(heapBytes),
+                OBJECTS_AND_MESSAGES.of(heapBytes) - Math.min(objectBytes, OBJECTS.of(heapBytes)));
     }
 
     /**

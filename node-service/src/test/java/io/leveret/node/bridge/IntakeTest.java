@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.amqp.client.BodySink;
 import io.leveret.node.amqp.client.Delivery;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -50,7 +50,7 @@ class IntakeTest implements Source.Listener {
 
     /** It has memory for one message at a time. */
     private Intake intake(Path folder) {
-        return new Intake(this, new BytePool(4 * BODY_BYTES), new Spool(folder));
+        return new Intake(this, new MessagePool(() -> 8 * BODY_BYTES), new Spool(folder));
     }
 
     private static Delivery delivery(long tag) {

@@ -1,5 +1,7 @@
 package io.leveret.node.control;
 
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,7 +85,7 @@ class ControlTlsTest {
                 SIGNATURE, new SystemClock(), UUID.randomUUID().toString(), new ControlTls(vouchedFor, false));
         ControlServer server = node.add(new ControlServer(
                 local(shown == null ? port : 0),
-                new ControlServlet(guard, routes, RequestMemory.ofThisProcess()),
+                new ControlServlet(guard, routes, () -> new MessagePool(HeapShare.MESSAGES::bytes)),
                 () -> true));
         if (shown != null) {
             node.add(new TlsFront(local(port), local(server.port()), shown, (what, cause) -> faults.add(what)));

@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.node.runtime.MessagePool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -167,9 +168,7 @@ class PeersTest {
                 null,
                 Map.of(),
                 List::of,
-                "1",
-                randomness,
-                loops.next());
+                "1", randomness, null, loops.next());
     }
 
     private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlScope.Listeners {
@@ -183,7 +182,7 @@ class PeersTest {
     private LocalFigures figures() {
         AmqpServer amqp = new AmqpServer(
                 AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", SELF + "/1"),
-                new BrokerServices(null, null, new Permissions(store), UsageElsewhere.NOWHERE, null, () -> false),
+                new BrokerServices(null, null, new Permissions(store), UsageElsewhere.NOWHERE, null, null, () -> false),
                 loops,
                 clock,
                 faults);
@@ -312,7 +311,7 @@ class PeersTest {
         Routes.Match match = routes.find("GET", path);
         return match.handler()
                 .handle(new ControlRequest(
-                        "GET", match.parts(), Map.of(), Map.of(), new byte[0], null, new RequestMemory(0).share()));
+                        "GET", match.parts(), Map.of(), Map.of(), new byte[0], null, new RequestMemory(new MessagePool(() -> 0).share(MessagePool.Use.REQUESTS))));
     }
 
     private record Running(ControlScope scope) implements NodeControl {

@@ -1,5 +1,6 @@
 package io.leveret.node.runtime;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
@@ -7,61 +8,48 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which shares fit into the heap together. All at once do not: there the memory alarm stops publishers. */
 class HeapShareTest {
-    /** The live heap of an empty node, rounded up. */
-    private static final long EMPTY_NODE_BYTES = 24 << 20;
+ /** The live heap of an empty node, rounded up. */
+private static final long EMPTY_NODE_BYTES = 24 << 20;
 
     /** They are parts of {@link HeapShare#OBJECTS}. */
     private static final Set<HeapShare> OF_OBJECTS = EnumSet.of(HeapShare.DEFINITIONS, HeapShare.CLIENTS);
 
-    /** They can stay full for ever, also during an alarm. */
-    private static final Set<HeapShare> LASTING =
-            EnumSet.of(HeapShare.OBJECTS, HeapShare.QUEUED_BODIES, HeapShare.BRIDGES);
+    /** They limit one input, lie within another share, or are outside the heap. */
+    private static final Set<HeapShare> NOT_ADDED = EnumSet.of(
+            HeapShare.DEFINITIONS,
+            HeapShare.CLIENTS,
+            HeapShare.OBJECTS,
+            HeapShare.MESSAGES,
+            HeapShare.SETTINGS,
+            HeapShare.LARGEST_BODY,
+            HeapShare.RESTORED_BODY,
+            HeapShare.STALLED_LINK);
 
-    /** Only a restore or a stalled peer fills them. */
-    private static final Set<HeapShare> RARE = EnumSet.of(HeapShare.RESTORED_BODY, HeapShare.STALLED_LINK);
-
-    private static long used(Set<HeapShare> full, long heap) {
-        return EMPTY_NODE_BYTES + full.stream().mapToLong(each -> each.of(heap)).sum();
-    }
-
+    /** A new share counts here unless it is put into the set above. */
     @ParameterizedTest
     @ValueSource(longs = {256, 1024, 2304, 65_536})
-    void allThatLastsFitsTogether(long mebibytes) {
+    void allSharesFitTogether(long mebibytes) {
         long heap = mebibytes << 20;
-        assertThat(used(LASTING, heap)).isLessThan(heap);
+        long shares = EnumSet.complementOf(EnumSet.copyOf(NOT_ADDED)).stream()
+                .mapToLong(each -> each.of(heap))
+                .sum();
+
+        assertThat(EMPTY_NODE_BYTES + shares).isLessThan(heap);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {256, 1024, 2304, 65_536})
     void objectsAloneRaiseNoMemoryAlarm(long mebibytes) {
         long heap = mebibytes << 20;
-        assertThat(used(Set.of(HeapShare.OBJECTS), heap)).isLessThan(heap * 4 / 5);
-    }
 
-    /** A new share counts here unless it is put into one of the sets above. */
-    @ParameterizedTest
-    @ValueSource(longs = {256, 1024, 2304, 65_536})
-    void allTrafficFitsTogether(long mebibytes) {
-        long heap = mebibytes << 20;
-        Set<HeapShare> traffic = EnumSet.complementOf(EnumSet.of(HeapShare.OBJECTS));
-        traffic.removeAll(OF_OBJECTS);
-        traffic.removeAll(RARE);
-        assertThat(used(traffic, heap)).isLessThan(heap);
+        assertThat(EMPTY_NODE_BYTES + HeapShare.OBJECTS.of(heap)).isLessThan(heap * 4 / 5);
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {256, 1024, 2304, 65_536})
-    void eachShareFitsBesideTheObjects(long mebibytes) {
-        long heap = mebibytes << 20;
-        for (HeapShare each : HeapShare.values()) {
-            if (!OF_OBJECTS.contains(each)) {
-                assertThat(used(EnumSet.of(HeapShare.OBJECTS, each), heap))
-                        .as("%s", each)
-                        .isLessThan(heap);
-            }
-        }
+    @CsvSource({"0,64", "128,64", "144,48", "160,32", "300,32"})
+    void thePoolGivesWayToObjects(long objectMebibytes, long poolMebibytes) {
+        assertThat(HeapShare.messagesBeside(objectMebibytes << 20, 256 << 20)).isEqualTo(poolMebibytes << 20);
     }
 
     @ParameterizedTest

@@ -60,7 +60,7 @@ final class AmqpChannel implements ChannelContext {
         this.number = number;
         this.context = context;
         backlog = new CommandBacklog(context.control());
-        assembler = new ContentAssembler(context.limits().messageBytesMax(), context.budget(), this::fail);
+        assembler = new ContentAssembler(context.limits().messageBytesMax(), context.bodies(), this::fail);
         consumers = new ChannelConsumers(this, context, counters);
         publisher = new ChannelPublisher(this, context, counters, consumers.replies(), serial);
         transaction = new ChannelTransaction(this, context, publisher, consumers);

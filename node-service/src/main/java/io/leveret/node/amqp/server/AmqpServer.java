@@ -58,21 +58,15 @@ public final class AmqpServer implements AutoCloseable {
         this.loops = loops;
         this.clock = clock;
         this.faults = faults;
-        long heapBytes = HeapShare.heapBytes();
-        PublishBacklog intake = PublishBacklog.of(heapBytes, services.isCongested());
         this.admission = new Admission(
                 config.limits(),
                 services.permissions(),
                 services.usage(),
                 config.ownerPrefix().hashCode());
-        this.registry = new ConnectionRegistry(
-                admission,
-                intake,
-                new LargeBodies(HeapShare.LARGE_BODIES.of(heapBytes), intake, loops.next()),
-                new MediumBodies(HeapShare.MEDIUM_BODIES.of(heapBytes)));
-    }
+        this.registry = new ConnectionRegistry(admission);
+}
 
-    /** The estimated heap of all connections, channels and consumers. Any thread. */
+/** The estimated heap of all connections, channels and consumers. Any thread. */
     public long clientBytes() {
         return admission.heapBytes();
     }

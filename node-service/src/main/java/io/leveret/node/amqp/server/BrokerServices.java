@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UsageElsewhere;
@@ -18,5 +19,5 @@ public record BrokerServices(
         Authenticator authenticator,
         Permissions permissions,
         UsageElsewhere usage,
-        ReplicationRequests replication,
+        ReplicationRequests replication, MessagePool memory,
         BooleanSupplier isCongested) {}

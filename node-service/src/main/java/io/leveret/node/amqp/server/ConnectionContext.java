@@ -32,7 +32,7 @@ record ConnectionContext(
         Outbound out,
         PublishWindow window,
         ServerLimits limits,
-        BodyBudget budget,
+        IncomingBodies bodies,
         Admission admission,
         boolean isCancelNotified,
         boolean isQosPerChannel,

@@ -52,7 +52,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     private final FrameDecoder decoder;
     private final Handshake handshake;
     private final PublishWindow window;
-    private final BodyBudget budget;
+    private final IncomingBodies bodies;
     private final ReadingGate reading;
     private final ReadPauses pauses;
     private final PublisherBlock block;
@@ -81,9 +81,9 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         this.registry = registry;
         this.executor = executor;
         this.clock = clock;
-        this.window = new PublishWindow(registry.intake().share());
+        this.window = new PublishWindow(services.memory(), services.isCongested());
         this.reading = new ReadingGate(socket, window);
-        this.budget = new BodyBudget(registry.bodies(), registry.mediumBodies(), executor, reading, window);
+        this.bodies = new IncomingBodies(window, executor, reading);
         this.pauses = new ReadPauses(reading, executor, clock);
         this.out = new Outbound(
                 socket,
@@ -120,7 +120,8 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 fail(e);
             }
         }
-        pauses.afterRead(newBytes);
+        window.settle();
+ pauses.afterRead(newBytes);
     }
 
     private boolean takeNext(ByteBuf in) {
@@ -346,8 +347,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 clock,
                 out,
                 window,
-                config.limits(),
-                budget,
+                config.limits(), bodies,
                 registry.admission(),
                 done.hasCapability("consumer_cancel_notify"),
                 done.isQosPerChannel(),
@@ -404,7 +404,6 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     @Override
     public void published() {
         reading.published();
-        budget.settle();
     }
 
     @Override
@@ -419,7 +418,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     @Override
     public void answered() {
         reading.answered();
-        budget.settle();
+ window.settle();
     }
 
     @Override

@@ -22,14 +22,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open client connections of this node: lists, blocks and closes them. Also has what all connections share:
- * admission and memory bounds. Any thread; statistics are read on the event loop of each connection.
+ * The open client connections of this node: lists, blocks and closes them. Any thread; statistics are read on the event loop of each connection.
  */
 public final class ConnectionRegistry {
     private final Admission admission;
-    private final PublishBacklog intake;
-    private final LargeBodies bodies;
-    private final MediumBodies mediumBodies;
     private final ClientTotals totals = new ClientTotals();
     private final Map<OpenConnection, ClientTotals.Share> shares = new ConcurrentHashMap<>();
     private final Set<OpenConnection> open = shares.keySet();
@@ -46,11 +42,9 @@ public final class ConnectionRegistry {
     private volatile @Nullable String alarm;
     private volatile Set<VhostName> switching = Set.of();
 
-    ConnectionRegistry(Admission admission, PublishBacklog intake, LargeBodies bodies, MediumBodies mediumBodies) {
+    ConnectionRegistry(Admission admission) {
         this.admission = admission;
-        this.intake = intake;
-        this.bodies = bodies;
-        this.mediumBodies = mediumBodies;
+        
     }
 
     /** How many connections and channels were opened and closed since the node started. */
@@ -131,18 +125,6 @@ public final class ConnectionRegistry {
 
     Admission admission() {
         return admission;
-    }
-
-    PublishBacklog intake() {
-        return intake;
-    }
-
-    LargeBodies bodies() {
-        return bodies;
-    }
-
-    MediumBodies mediumBodies() {
-        return mediumBodies;
     }
 
     /** How many connections are open. */

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Assembles the publishes of one channel from their frames: the method, the content header, then the body frames.
  *
  * <p>Bound: one message of the configured size. The memory grows with the frames that arrive, not with the size that
- * the header announces, unless the {@link BodyBudget} has granted the whole body.
+ * the header announces, unless {@link IncomingBodies} has granted the whole body.
  */
-final class ContentAssembler implements BodyBudget.BodyListener {
+final class ContentAssembler implements IncomingBodies.BodyListener {
 
     private static final byte[] EMPTY = new byte[0];
 
     private final int bodyBytesMax;
-    private final BodyBudget budget;
+    private final IncomingBodies bodies;
     private final Consumer<AmqpException> refusal;
     private final PropertyIndex index = new PropertyIndex();
 
@@ -34,14 +34,14 @@ final class ContentAssembler implements BodyBudget.BodyListener {
     private boolean isPersistent;
     private boolean isPlain;
     private byte[] body = EMPTY;
-    private BodyBudget.Reservation reservation = BodyBudget.Reservation.NONE;
+    private IncomingBodies.Reservation reservation = IncomingBodies.Reservation.NONE;
     private int announced;
     private int received;
 
     /** @param refusal receives the fault when there is no memory for a body */
-    ContentAssembler(int bodyBytesMax, BodyBudget budget, Consumer<AmqpException> refusal) {
+    ContentAssembler(int bodyBytesMax, IncomingBodies bodies, Consumer<AmqpException> refusal) {
         this.bodyBytesMax = bodyBytesMax;
-        this.budget = budget;
+        this.bodies = bodies;
         this.refusal = refusal;
     }
 
@@ -85,7 +85,7 @@ final class ContentAssembler implements BodyBudget.BodyListener {
         if (announced == 0) {
             return finish(method);
         }
-        reservation = budget.reserve(announced, this);
+        reservation = bodies.reserve(announced, this);
         return null;
     }
 
@@ -124,8 +124,8 @@ final class ContentAssembler implements BodyBudget.BodyListener {
     }
 
     private void releaseReservation() {
-        BodyBudget.Reservation was = reservation;
-        reservation = BodyBudget.Reservation.NONE;
+        IncomingBodies.Reservation was = reservation;
+        reservation = IncomingBodies.Reservation.NONE;
         was.release();
     }
 

@@ -167,7 +167,7 @@ final class PublisherConfirms {
         }
         waiting--;
         waitingBytes -= bytes[slot];
-        window.remove(1, bytes[slot]);
+        window.remove(bytes[slot]);
         if (number != first && isSelected && number > tagBase) {
             if (earlyCount == early.length) {
                 early = Arrays.copyOf(early, earlyCount * 2);

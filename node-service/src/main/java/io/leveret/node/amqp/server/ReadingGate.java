@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the {@link PublishWindow} is full, until it is half empty;
  *   <li>an alarm blocks the connection;
  *   <li>the {@link CommandBacklog} of a channel is full, until it is empty;
- *   <li>a body waits for memory ({@link BodyBudget});
+ *   <li>a body waits for memory ({@link IncomingBodies});
  *   <li>the client leaves too much unread ({@link UnreadWatch}).
  * </ul>
  *
@@ -21,7 +21,7 @@ final class ReadingGate {
     private final Channel socket;
     private final PublishWindow window;
     private int longBacklogs;
-    private int bodiesWaiting;
+    private boolean isBodyWaiting;
     private boolean isUnread;
     private boolean isWindowShut;
     private boolean isBlocked;
@@ -80,8 +80,8 @@ final class ReadingGate {
 
     /** A body begins (true) or ends to wait for memory. */
     void awaitMemory(boolean isWaiting) {
-        bodiesWaiting += isWaiting ? 1 : -1;
-        update();
+        if (isBodyWaiting != isWaiting) { isBodyWaiting = isWaiting;
+ update(); }
     }
 
     /** The client leaves too much unread (true), or no longer does. */
@@ -123,7 +123,7 @@ final class ReadingGate {
     }
 
     private void update() {
-        isReading = isClosing || (!isWindowShut && !isBlocked && !isUnread && longBacklogs == 0 && bodiesWaiting == 0);
+        isReading = isClosing || (!isWindowShut && !isBlocked && !isUnread && longBacklogs == 0 && !isBodyWaiting);
         socket.config().setAutoRead(isReading && pause == null);
     }
 }

@@ -24,7 +24,7 @@ public record ServerLimits(
         return new ServerLimits(
                 -1,
                 -1,
-                (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, HeapShare.LARGE_BODIES.of(heapBytes))),
+                (int) Math.max(1, Math.min(MESSAGE_BYTES_MOST, HeapShare.LARGEST_BODY.of(heapBytes))),
                 HeapShare.CLIENTS.of(heapBytes));
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.move;
 
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.QueueName;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.move.MoveSource.Delivery;
@@ -36,10 +37,13 @@ final class MessageMove {
     private static final Logger LOG = LoggerFactory.getLogger(MessageMove.class);
     private static final long ALARM_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final QueueHandle source;
+    private static final String NO_MEMORY = "other moves, restores and replication links hold all memory for such jobs";
+
+ private final QueueHandle source;
     private final Sender sender;
     private final Confirms confirms;
-    private final MoveCounters tally;
+    private final MessagePool.Share memory;
+ private final MoveCounters tally;
     private final PublishPath path;
     private final Supplier<@Nullable String> refusal;
     private final SerialExecutor executor;
@@ -50,17 +54,17 @@ final class MessageMove {
     MessageMove(
             QueueHandle source,
             Destinations destinations,
-            Confirms confirms,
-            MoveCounters tally,
+            Confirms confirms, MessagePool.Share memory, MoveCounters tally,
             Supplier<@Nullable String> refusal) {
         this.source = source;
         this.sender = new Sender(destinations, confirms);
         this.confirms = confirms;
-        this.tally = tally;
+        this.memory = memory;
+ this.tally = tally;
         this.path = destinations.path();
         this.refusal = refusal;
         this.executor = confirms.executor();
-        this.taker = new MoveSource(source, executor);
+        this.taker = new MoveSource(source, executor, memory);
     }
 
     /** Any thread. */
@@ -91,9 +95,11 @@ final class MessageMove {
     }
 
     private void next() {
-        String blocked = path.blockedBy();
+        memory.releaseAll();
+ String alarm = path.blockedBy();
+ String blocked = alarm != null ? "publishers are blocked: " + alarm : taker.hasRoom() ? null : NO_MEMORY;
         String refused = refusal.get();
-        tally.show(MoveView.RUNNING, blocked == null ? null : "publishers are blocked: " + blocked);
+        tally.show(MoveView.RUNNING, blocked);
         if (tally.left() == 0) {
             end(MoveView.DONE, null);
         } else if (isCancelled) {
@@ -103,8 +109,8 @@ final class MessageMove {
         } else if (blocked != null) {
             executor.schedule(this::next, ALARM_CHECK_NANOS);
         } else if (taker.isLeaderGone()) {
-            taker = new MoveSource(source, executor);
-            tally.forgetKept();
+            taker = new MoveSource(source, executor, memory);
+ tally.forgetKept();
             open();
         } else {
             after(taker.take(tally.left()), this::taken);
@@ -168,7 +174,8 @@ final class MessageMove {
 
     private void end(String state, @Nullable String reason) {
         confirms.close();
-        taker.close(() -> {
+ memory.close();
+ taker.close(() -> {
             tally.show(state, reason);
             LOG.info(
                     "move {} from queue {} has ended after {} messages: {}",

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.move;
 
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
@@ -28,9 +29,11 @@ public final class MessageMoves {
     private final Definitions definitions;
     private final NodeClock clock;
     private final VirtualHosts vhosts;
+ private final MessagePool pool;
     private final List<MessageMove> moves = new ArrayList<>();
 
-    public MessageMoves(NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts) {
+    public MessageMoves(NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts, MessagePool pool) {
+ this.pool = pool;
         this.node = node;
         this.definitions = definitions;
         this.clock = clock;
@@ -66,7 +69,7 @@ public final class MessageMoves {
         MessageMove move = new MessageMove(
                 source,
                 new Destinations(vhost, source.name(), request, definitions, clock),
-                vhosts.confirms(loop, false),
+                vhosts.confirms(loop, false), pool.share(MessagePool.Use.JOBS),
                 new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
                 refusal);
         moves.add(move);

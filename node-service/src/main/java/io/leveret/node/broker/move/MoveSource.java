@@ -1,5 +1,6 @@
 package io.leveret.node.broker.move;
 
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
@@ -28,9 +29,6 @@ final class MoveSource implements Subscriber {
     /** A round waits for two commits, which so many messages share. */
     private static final int ROUND_MESSAGES_MAX = 1_000;
 
-    /** A round ends with the message that exceeds this. */
-    private static final long ROUND_BYTES_MAX = 8 << 20;
-
     /** Lets the loop serve its sockets while many messages are given back. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -39,14 +37,19 @@ final class MoveSource implements Subscriber {
 
     private final QueueHandle queue;
     private final SerialExecutor executor;
+ private final MessagePool.Share memory;
     private final BitSet unacked = new BitSet();
     private final List<Delivery> round = new ArrayList<>();
     private CompletableFuture<Boolean> roundEnd = new CompletableFuture<>();
     private @Nullable Subscription subscription;
-    private long roundBytes;
+    /** Stands for the size of the next delivery, which the queue does not tell. */
+ private int lastBytes = MessagePool.SMALL_BYTES + 1;
+
     private boolean isLeaderGone;
 
-    MoveSource(QueueHandle queue, SerialExecutor executor) {
+    /** @param memory takes each message of a round; its owner releases them */
+ MoveSource(QueueHandle queue, SerialExecutor executor, MessagePool.Share memory) {
+ this.memory = memory;
         this.queue = queue;
         this.executor = executor;
     }
@@ -66,10 +69,14 @@ final class MoveSource implements Subscriber {
         return isLeaderGone;
     }
 
-    /** The next round, of so many messages at most. It is empty when no message is ready. */
+    boolean hasRoom() {
+ return memory.fits(lastBytes);
+ }
+
+ /** The next round, of so many messages at most. It is empty when no message is ready. */
     CompletionStage<List<Delivery>> take(long wanted) {
         roundEnd = new CompletableFuture<>();
-        roundBytes = 0;
+        
         get(Math.min(wanted, ROUND_MESSAGES_MAX));
         return roundEnd.thenApply(ended -> {
             List<Delivery> taken = List.copyOf(round);
@@ -87,7 +94,7 @@ final class MoveSource implements Subscriber {
                             } else if (isLeaderGone
                                     || left <= 0
                                     || round.size() >= wanted
-                                    || roundBytes > ROUND_BYTES_MAX) {
+                                    || !hasRoom()) {
                                 endRound();
                             } else if (!roundEnd.isDone()) {
                                 get(wanted);
@@ -140,7 +147,8 @@ final class MoveSource implements Subscriber {
         Delivery delivery = new Delivery(Math.toIntExact(number), message, isRedelivered);
         unacked.set(delivery.number);
         round.add(delivery);
-        roundBytes += message.memoryBytes();
+        lastBytes = message.memoryBytes();
+ memory.take(lastBytes);
     }
 
     @Override

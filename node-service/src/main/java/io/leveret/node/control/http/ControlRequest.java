@@ -21,7 +21,7 @@ public record ControlRequest(
         Map<String, String> headers,
         byte[] body,
         @Nullable UserName user,
-        RequestMemory.Share memory) {
+        RequestMemory memory) {
     private static final String OPERATOR = "rmq-cli";
 
     /** Who makes the change, as events name it. */

@@ -1,5 +1,7 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.runtime.MessagePool;
+import java.util.function.Supplier;
 import io.leveret.model.UserName;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
@@ -43,9 +45,9 @@ public final class ControlServlet extends HttpServlet {
 
     private final transient RequestGuard guard;
     private final transient Routes routes;
-    private final transient RequestMemory memory;
+    private final transient Supplier<MessagePool> memory;
 
-    public ControlServlet(RequestGuard guard, Routes routes, RequestMemory memory) {
+    public ControlServlet(RequestGuard guard, Routes routes, Supplier<MessagePool> memory) {
         this.guard = guard;
         this.routes = routes;
         this.memory = memory;
@@ -55,13 +57,13 @@ public final class ControlServlet extends HttpServlet {
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         response.setHeader(Receivers.HEADER, guard.receiver());
         response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
-        try (RequestMemory.Share share = memory.share()) {
-            write(answered(request, share), response);
+        try (MessagePool.Share share = memory.get().share(MessagePool.Use.REQUESTS)) {
+ write(answered(request, new RequestMemory(share)), response);
         }
     }
 
     @SuppressWarnings("IllegalCatch") // an executor edge: a fault of ours answers 500 and harms no other request
-    private Answer answered(HttpServletRequest request, RequestMemory.Share share) throws IOException {
+    private Answer answered(HttpServletRequest request, RequestMemory share) throws IOException {
         try {
             return answer(request, share);
         } catch (ControlRefusal e) {
@@ -85,7 +87,7 @@ public final class ControlServlet extends HttpServlet {
         }
     }
 
-    private Answer answer(HttpServletRequest request, RequestMemory.Share share) throws IOException {
+    private Answer answer(HttpServletRequest request, RequestMemory share) throws IOException {
         String query = request.getQueryString();
         String target = request.getRequestURI() + (query == null ? "" : "?" + query);
         String user = header(request, ControlSignature.USER_HEADER);
@@ -117,7 +119,7 @@ public final class ControlServlet extends HttpServlet {
     }
 
     /** Reads the body, for which the signature holds if it has this digest. */
-    private static byte[] body(HttpServletRequest request, String digest, RequestMemory.Share share)
+    private static byte[] body(HttpServletRequest request, String digest, RequestMemory share)
             throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
         if (length > BODY_BYTES_MAX) {

@@ -163,7 +163,7 @@ public final class BackupResource {
             throw ControlRefusal.badRequest("a part of a message must be alone in its request");
         }
         PartialBody.Owner owner = new PartialBody.Owner(queue.incarnation(), asked.restore, asked.first);
-        byte[] body = partial.add(owner, part, only.bytes(), scope.executor());
+        byte[] body = partial.add(owner, part, only.bytes(), scope);
         return body == null ? List.of() : List.of(only.with(body));
     }
 

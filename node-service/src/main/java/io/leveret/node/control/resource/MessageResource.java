@@ -174,12 +174,12 @@ public final class MessageResource {
 
     /** Always takes the first message, if other requests leave memory for it: else nobody could get it. */
     private static final class AnswerRoom implements Fetch.Room {
-        private final RequestMemory.Share memory;
+        private final RequestMemory memory;
         private final NodeClock clock;
         private final long startNanos;
         private long bytes;
 
-        AnswerRoom(RequestMemory.Share memory, NodeClock clock) {
+        AnswerRoom(RequestMemory memory, NodeClock clock) {
             this.memory = memory;
             this.clock = clock;
             this.startNanos = clock.nanoTime();

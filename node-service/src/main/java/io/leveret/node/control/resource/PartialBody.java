@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.node.control.scope.ControlScope;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.SerialExecutor;
@@ -20,13 +22,20 @@ final class PartialBody {
 
     private @Nullable Owner owner;
     private ByteBuffer body = ByteBuffer.allocate(0);
-    private long parts;
+    private MessagePool.@Nullable Share memory;
+ private long parts;
 
     /** @return the whole body after its last part, else null */
-    synchronized byte @Nullable [] add(Owner of, BackupMessage.Part part, byte[] bytes, SerialExecutor timers) {
+    synchronized byte @Nullable [] add(Owner of, BackupMessage.Part part, byte[] bytes, ControlScope scope) {
         check(part, bytes.length);
         if (part.offset() == 0) {
             forget(parts);
+            MessagePool.Share share = scope.memory().share(MessagePool.Use.JOBS);
+            if (!share.tryTake(part.size())) {
+                share.close();
+                throw ControlRefusal.unavailable("moves and replication links hold the memory for a large message");
+            }
+            memory = share;
             body = ByteBuffer.allocate(part.size());
             owner = of;
         }
@@ -36,7 +45,8 @@ final class PartialBody {
         long added = ++parts;
         byte[] whole = body.position(part.offset()).put(bytes).hasRemaining() ? null : body.array();
         if (whole == null) {
-            timers.execute(() -> timers.schedule(() -> forget(added), KEPT_NANOS));
+            SerialExecutor timers = scope.executor();
+ timers.execute(() -> timers.schedule(() -> forget(added), KEPT_NANOS));
         } else {
             forget(added);
         }
@@ -59,7 +69,8 @@ final class PartialBody {
     private synchronized void forget(long lastPart) {
         if (parts == lastPart) {
             owner = null;
-            body = ByteBuffer.allocate(0);
+ body = ByteBuffer.allocate(0);
+ if (memory != null) { memory.close(); }
         }
     }
 }

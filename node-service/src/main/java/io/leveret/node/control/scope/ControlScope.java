@@ -1,5 +1,6 @@
 package io.leveret.node.control.scope;
 
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.LeaderMoves;
@@ -62,7 +63,7 @@ public record ControlScope(
         ListenerCertificates.Source certificates,
         String version,
         Randomness randomness,
-        SerialExecutor executor) {
+        MessagePool memory, SerialExecutor executor) {
 
     /** The client connections of this node. */
     @FunctionalInterface

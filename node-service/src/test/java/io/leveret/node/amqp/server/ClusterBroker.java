@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.NodeName;
@@ -125,8 +127,7 @@ final class ClusterBroker implements AutoCloseable {
                                     store, queues, loops.next(), randomness, TestPublishing.with(replies))),
                             new Authenticator(store, Runnable::run, Set.of(), clock::nanoTime),
                             new Permissions(store),
-                            UsageElsewhere.NOWHERE,
-                            null,
+                            UsageElsewhere.NOWHERE, null, new MessagePool(HeapShare.MESSAGES::bytes),
                             () -> false),
                     loops,
                     clock,

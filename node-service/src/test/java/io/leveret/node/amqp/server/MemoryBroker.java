@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -40,6 +42,7 @@ final class MemoryBroker implements AutoCloseable {
     final InMemoryDefinitions definitions = new InMemoryDefinitions();
     final Map<QueueName, MemoryQueue> queues = new ConcurrentHashMap<>();
     final RecordedFaults faults = new RecordedFaults();
+ final MessagePool memory = new MessagePool(HeapShare.MESSAGES::bytes);
     /** While true, the disk cannot keep up with the publishers. */
     volatile boolean isCongested;
     /** Each is thrown once, when a connection asks whether the disk keeps up: after a publish. */
@@ -77,8 +80,7 @@ final class MemoryBroker implements AutoCloseable {
                         authenticator,
                         new Permissions(definitions),
                         UsageElsewhere.NOWHERE,
-                        null,
-                        this::askDisk),
+                        null, memory, this::askDisk),
                 loops,
                 new SystemClock(),
                 faults);

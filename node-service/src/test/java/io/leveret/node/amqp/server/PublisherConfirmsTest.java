@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class PublisherConfirmsTest {
     private final PublishWindow window =
-            new PublishWindow(new PublishBacklog(Long.MAX_VALUE, Long.MAX_VALUE, () -> false).share());
+            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false);
     private final PublisherConfirms confirms = new PublisherConfirms(window);
 
     @Test

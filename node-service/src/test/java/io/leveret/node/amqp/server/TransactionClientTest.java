@@ -235,7 +235,7 @@ class TransactionClientTest {
         other.basicPublish("", "stuck", null, new byte[100_000]);
         Awaitility.await()
                 .untilAsserted(() ->
-                        assertThat(broker.server.connections().intake().bytes()).isPositive());
+                        assertThat(broker.memory.bytes()).isPositive());
         broker.isCongested = true;
         channel.txCommit();
         broker.isCongested = false;

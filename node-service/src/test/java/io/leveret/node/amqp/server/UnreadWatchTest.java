@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.runtime.ManualExecutor;
@@ -12,7 +14,7 @@ class UnreadWatchTest {
     private final ManualExecutor loop = new ManualExecutor();
     private final ReadingGate reading = new ReadingGate(
             new EmbeddedChannel(),
-            new PublishWindow(new PublishBacklog(Long.MAX_VALUE, Long.MAX_VALUE, () -> false).share()));
+            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false));
     private final AtomicInteger givenUp = new AtomicInteger();
     private long sent;
     private long taken;

@@ -10,7 +10,7 @@ import io.leveret.node.ControlFixture;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.SharedMetadata;
-import io.leveret.node.runtime.BytePool;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
@@ -70,7 +70,7 @@ class StaticShovelTest {
                         null,
                         null,
                         Integer.MAX_VALUE,
-                        new BytePool(1 << 20),
+                        new MessagePool(() -> 2 << 20),
                         folder,
                         loops.next(),
                         new SystemClock(),

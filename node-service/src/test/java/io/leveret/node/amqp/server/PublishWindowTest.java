@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.runtime.MessagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -8,15 +9,15 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-class PublishBacklogTest {
+class PublishWindowTest {
     private static final int BYTES_MAX = 1 << 20;
-    private static final int HELD_MAX = 100_000;
+    private static final int HELD_MAX = 2 * BYTES_MAX;
 
     private final AtomicBoolean isCongested = new AtomicBoolean();
-    private final PublishBacklog intake = new PublishBacklog(BYTES_MAX, HELD_MAX, isCongested::get);
+    private final MessagePool pool = new MessagePool(() -> 4 * BYTES_MAX);
 
     private PublishWindow window() {
-        return new PublishWindow(intake.share());
+        return new PublishWindow(pool, isCongested::get);
     }
 
     @Test
@@ -32,11 +33,11 @@ class PublishBacklogTest {
             }
             assertThat(window.messages()).as("connection %d", i).isPositive();
         }
-        assertThat(published).isLessThan(BYTES_MAX + 100 * (10_000 + (int) PublishBacklog.Share.STEP_BYTES));
+        assertThat(published).isLessThan(BYTES_MAX + 100 * (10_000 + (int) PublishWindow.STEP_BYTES));
         PublishWindow last = windows.get(99);
         for (int left = last.messages(); left > 0; left--) {
             assertThat(last.isHalfEmpty()).as("with %d on its way", left).isFalse();
-            last.remove(1, 10_000);
+            last.remove(10_000);
         }
         assertThat(last.isHalfEmpty()).isTrue();
     }
@@ -44,15 +45,12 @@ class PublishBacklogTest {
     @Test
     void theSizeOfAllTransactionsOfANodeIsBounded() {
         List<PublishWindow> windows = new ArrayList<>();
-        for (int i = 0; i < 10; i++) {
-            PublishWindow window = window();
-            windows.add(window);
-            assertThat(window.hold(10_000)).isNull();
+        for (int i = 0; i < 8; i++) { PublishWindow window = window(); windows.add(window); assertThat(window.hold(HELD_MAX / 8)).isNull();
         }
         assertThat(window().hold(1)).isEqualTo("the transactions of this node hold more than " + HELD_MAX + " bytes");
-        windows.get(3).release(10_000);
+        windows.get(3).release(HELD_MAX / 8);
         assertThat(window().hold(1)).isNull();
-        assertThat(window().hold(10_000)).as("a refused message does not count").isNotNull();
+        assertThat(window().hold(HELD_MAX / 8)).as("a refused message does not count").isNotNull();
     }
 
     @Test
@@ -83,36 +81,34 @@ class PublishBacklogTest {
         }
         confirms.abandon();
         assertThat(window.messages()).isZero();
-        assertThat(intake.isOver()).isTrue();
+        assertThat(pool.arePublishesOver()).isTrue();
         for (long number = 1; number <= 10; number++) {
             confirms.answered(number, true);
         }
-        assertThat(intake.isOver()).isFalse();
-        assertThat(intake.bytes()).isZero();
+        assertThat(pool.arePublishesOver()).isFalse(); assertThat(pool.bytes()).isZero();
     }
 
     @Test
     void nothingIsCountedWhenEverythingIsAnswered() {
         Random random = new Random(1);
-        List<PublishBacklog.Share> shares = new ArrayList<>();
+        List<PublishWindow> windows = new ArrayList<>();
         long[] own = new long[20];
         for (int i = 0; i < own.length; i++) {
-            shares.add(intake.share());
+            windows.add(window());
         }
         for (int step = 0; step < 100_000; step++) {
             int one = random.nextInt(own.length);
             int bytes = random.nextInt(30_000);
             if (random.nextBoolean()) {
                 own[one] += bytes;
-                shares.get(one).add(bytes);
+                windows.get(one).add(bytes);
             } else if (own[one] >= bytes) {
                 own[one] -= bytes;
-                shares.get(one).remove(bytes);
+                windows.get(one).removeAbandoned(bytes);
             }
         }
         for (int i = 0; i < own.length; i++) {
-            shares.get(i).remove(own[i]);
-        }
-        assertThat(intake.bytes()).isZero();
+            windows.get(i).removeAbandoned((int) own[i]); }
+ assertThat(pool.bytes()).isZero();
     }
 }

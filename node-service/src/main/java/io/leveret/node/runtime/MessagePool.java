@@ -1,0 +1,308 @@
+package io.leveret.node.runtime;
+
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory for all messages in transit on a node. A holder draws on it before it reads a message. Whoever is stuck leaves
+ * room for the others:
+ *
+ * <ul>
+ *   <li>A {@link Use} may have only a part of what the other uses leave.
+ *   <li>Half of that is kept for holders that hold nothing, and a holder gets at most as much as it leaves free.
+ *   <li>A holder with nothing always gets a small message. For any other that does not fit, each use has one
+ *       <em>overdraft</em>, which goes to the holder that has waited longest. So every size passes.
+ * </ul>
+ *
+ * <p>Any thread. Bound: the pool, one message for each use, and a small one for each holder.
+ */
+public final class MessagePool {
+    /** A message of this size may arrive in one read of a socket, so it cannot be made to wait. */
+    public static final int SMALL_BYTES = 64 << 10;
+
+    /** More in flight makes no holder faster. */
+    private static final long IN_FLIGHT_BYTES_MAX = 32L << 20;
+
+    /** Each use has this part of the pool, however much the others hold. */
+    private static final int ASSURED_PART = 16;
+
+    /** In a crowded pool a holder may still have this part of what is free, so that small messages go in batches. */
+    private static final int CROWDED_PART = 256;
+
+    private static final Holder DEAF = () -> {};
+
+    /** What memory is taken for. */
+    public enum Use {
+        /** From clients, until their queues answer. They get less, because a leader takes them from every node. */
+        PUBLISHES(4),
+        TRANSACTIONS(2),
+        BRIDGES(2),
+        /** Moves, restores, and the replication links of passive vhosts. */
+        JOBS(2),
+        /** To the control API, with their responses. */
+        REQUESTS(2);
+
+        private final int part;
+
+        Use(int part) {
+            this.part = part;
+        }
+    }
+
+    /** Is called on any thread while the pool is locked, so it may only hand work over. */
+    public interface Holder {
+        /** The bytes that were last refused fit now. They are not reserved. */
+        void room();
+
+        /** It holds nothing, and must wait for others to release memory (true), or no longer. */
+        default void starved(boolean isStarved) {}
+    }
+
+    private static final class Account {
+        /** Without the overdraft, which must not stop the other holders. */
+        private long used;
+
+        /** Those with a {@link Holder}. */
+ private int shares;
+        private @Nullable Share overdrawn;
+    }
+
+    private final LongSupplier bytesMax;
+    private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
+    /** In the order they came. Guarded by this, like all state of the shares. */
+    private final Set<Share> waiting = new LinkedHashSet<>();
+
+    private long total;
+    private volatile boolean arePublishesOver;
+
+    /** @param bytesMax may change; it is asked while the pool is locked */
+    public MessagePool(LongSupplier bytesMax) {
+        this.bytesMax = bytesMax;
+        
+    }
+
+    private Account account(Use use) {
+        return accounts.computeIfAbsent(use, none -> new Account());
+    }
+
+    /** A share for a holder that polls, or waits only with {@link Share#claim}. It need not be closed once it is empty. */
+    public synchronized Share share(Use use) {
+        return new Share(use, DEAF);
+    }
+
+    public synchronized Share share(Use use, Holder holder) {
+        account(use).shares++;
+        return new Share(use, holder);
+    }
+
+    /** What all holders of this use may have now. */
+    public synchronized long limit(Use use) {
+        long size = bytesMax.getAsLong();
+        return Math.max(size / ASSURED_PART, (size - total + account(use).used) / use.part);
+    }
+
+    /** What a share can expect to get while all are busy. */
+    public synchronized long fairBytes(Use use) {
+        return Math.min(IN_FLIGHT_BYTES_MAX, limit(use) / 2 / (account(use).shares + 1));
+    }
+
+    /** Whether clients must slow down. It takes no lock, because it is asked for each publish. */
+    public boolean arePublishesOver() {
+        return arePublishesOver;
+    }
+
+    public synchronized long bytes() {
+        return total;
+    }
+
+    /** The part of one holder. */
+    public final class Share implements AutoCloseable {
+        private final Use use;
+        private final Account account;
+        private final Holder holder;
+        private long own;
+        private long overdraft;
+        private long wanted;
+        private @Nullable Runnable whenGranted;
+        private boolean isStarved;
+        private boolean isClosed;
+
+        private Share(Use use, Holder holder) {
+            this.use = use;
+            this.account = account(use);
+            this.holder = holder;
+        }
+
+        public boolean fits(long bytes) {
+            synchronized (MessagePool.this) {
+                return !isClosed && (fitsWithin(bytes) || mayOverdraw() || (own == 0 && bytes <= SMALL_BYTES));
+            }
+        }
+
+        /** As {@link #fits}. After false, {@link Holder#room} follows when the bytes fit. */
+        public boolean hasRoom(long bytes) {
+            synchronized (MessagePool.this) {
+                boolean fits = fits(bytes);
+                want(fits || isClosed ? 0 : bytes);
+                return fits;
+            }
+        }
+
+        /** Takes the bytes if {@link #hasRoom}. */
+        public boolean tryTake(long bytes) {
+            synchronized (MessagePool.this) {
+                boolean fits = hasRoom(bytes);
+                if (fits) {
+                    take(bytes);
+                }
+                return fits;
+            }
+        }
+
+        /**
+         * Takes the bytes now, or as soon as they fit.
+         *
+         * @param later runs like a method of {@link Holder} when they are taken, unless the answer is true
+         */
+        public boolean claim(long bytes, Runnable later) {
+            synchronized (MessagePool.this) {
+                boolean isTaken = tryTake(bytes);
+                whenGranted = isTaken ? null : later;
+                return isTaken;
+            }
+        }
+
+        /** Ends the wait of a claim. @return false if it was granted before */
+        public boolean withdraw() {
+            synchronized (MessagePool.this) {
+                boolean wasWaiting = whenGranted != null;
+                whenGranted = null;
+                want(0);
+                return wasWaiting;
+            }
+        }
+
+        /**
+         * For a holder that cannot wait, and so may have all that its use has left.
+         *
+         * @param mayExceedAlone whether it may have more while no other holder of its use has anything
+         */
+        public boolean takeOrRefuse(long bytes, boolean mayExceedAlone) {
+            synchronized (MessagePool.this) {
+                boolean fits =
+                        !isClosed && (account.used + bytes <= limit(use) || (mayExceedAlone && account.used == own));
+                if (fits) {
+                    add(bytes);
+                }
+                return fits;
+            }
+        }
+
+        /** Counts bytes that are in memory already, whether they fit or not. */
+        public void take(long bytes) {
+            synchronized (MessagePool.this) {
+                if (isClosed) {
+                    return;
+                }
+                if (bytes > SMALL_BYTES && mayOverdraw() && !fitsWithin(bytes)) {
+                    account.overdrawn = this;
+                    overdraft = bytes;
+                    account.used -= bytes;
+                }
+                add(bytes);
+            }
+        }
+
+        public void release(long bytes) {
+            synchronized (MessagePool.this) {
+                if (isClosed) {
+                    return;
+                }
+                long repaid = Math.min(bytes, overdraft);
+                overdraft -= repaid;
+                account.used += repaid;
+                if (repaid > 0 && overdraft == 0) {
+                    account.overdrawn = null;
+                }
+                add(-bytes);
+                if (!waiting.isEmpty()) {
+                    List.copyOf(waiting).forEach(Share::wake);
+                }
+            }
+        }
+
+        public void releaseAll() {
+            synchronized (MessagePool.this) {
+                release(own);
+            }
+        }
+
+        /** Releases all that it holds, and takes nothing any more. */
+        @Override
+        public void close() {
+            synchronized (MessagePool.this) {
+                if (!isClosed) {
+                    withdraw();
+                    releaseAll();
+                    isClosed = true;
+                    account.shares -= holder == DEAF ? 0 : 1;
+                }
+            }
+        }
+
+        private void add(long bytes) {
+            own += bytes;
+            account.used += bytes;
+            total += bytes;
+            arePublishesOver = account(Use.PUBLISHES).used > Math.min(IN_FLIGHT_BYTES_MAX, limit(Use.PUBLISHES));
+            want(wanted);
+        }
+
+        
+
+        private boolean fitsWithin(long bytes) {
+            long limit = limit(use);
+            long free = limit - account.used;
+            return own == 0
+                    ? bytes <= free / 2
+                    : own + bytes <= Math.min(IN_FLIGHT_BYTES_MAX, Math.max(free - limit / 2, free / CROWDED_PART));
+        }
+
+        private boolean mayOverdraw() {
+            return own == 0 && account.overdrawn == null;
+        }
+
+        /** @param bytes 0: it waits no more */
+        private void want(long bytes) {
+            if (bytes > 0) {
+                waiting.add(this);
+            } else if (wanted > 0) {
+                waiting.remove(this);
+            }
+            wanted = bytes;
+            if (isStarved != (bytes > 0 && own == 0 && !fits(bytes))) {
+                isStarved = !isStarved;
+                holder.starved(isStarved);
+            }
+        }
+
+        private void wake() {
+            long bytes = wanted;
+            Runnable granted = whenGranted;
+            if (bytes > 0 && fits(bytes)) {
+                withdraw();
+                if (granted == null) {
+                    holder.room();
+                } else {
+                    take(bytes);
+                    granted.run();
+                }
+            }
+        }
+    }
+}
