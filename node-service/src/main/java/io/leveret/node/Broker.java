@@ -300,7 +300,7 @@ final class Broker implements MemberCommands.OpenBroker {
             definitions.load(control);
             control.timeline().changed(new TimelineEntry.Action("import", "definitions", "", String.valueOf(file)));
         }
-        parts.amqp.start();
+        parts.clients.start();
         parts.bridges.start();
         parts.links.start();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
@@ -415,7 +415,7 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     ConnectionRegistry connections() {
-        return parts.amqp.connections();
+        return parts.clients.connections();
     }
 
     /** Stops as planned: it closes client connections, hands over leaders, and records that this node left. */

@@ -5,7 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.control.MessageTrace;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.ReplicaView.SyncView;
-import io.leveret.node.amqp.server.AmqpServer;
+import io.leveret.node.amqp.server.ClientServer;
 import io.leveret.node.broker.move.MessageMoves;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.LocalReplica;
@@ -74,7 +74,7 @@ final class BrokerControl {
         base.store().addListener(churn);
         LocalFigures figures = new LocalFigures(
                 facts,
-                parts.amqp.connections(),
+                parts.clients.connections(),
                 parts.queues,
                 churn,
                 base.clock(),
@@ -89,19 +89,22 @@ final class BrokerControl {
                 figures,
                 new ReplicatedQueues(base.replicas()),
                 new AlarmThresholds(parts.memory, parts.disk),
-                parts.amqp.connections()::closeConnection,
+                parts.clients.connections()::closeConnection,
                 parts.planner,
-                new MessageMoves(config.nodeName(), base.store(), base.clock(), parts.vhosts, parts.pool), parts.bridges,
+                new MessageMoves(config.nodeName(), base.store(), base.clock(), parts.vhosts, parts.pool),
+                parts.bridges,
                 parts.links,
                 config.shovels(),
                 config.firstStart().newVhosts(),
-                new Ports(listeners(config), parts.amqp),
+                new Ports(listeners(config), parts.clients),
                 parts.events,
                 parts.timeline,
                 config.shown(),
                 () -> certificates(config),
                 base.version(),
-                base.randomness(), parts.pool, base.loops().next());
+                base.randomness(),
+                parts.pool,
+                base.loops().next());
     }
 
     private static List<ListenerCertificates> certificates(NodeConfig config) {
@@ -155,7 +158,7 @@ final class BrokerControl {
     }
 
     /** The configured ports, of which those for AMQP can be suspended. */
-    private record Ports(List<ListenerView> all, AmqpServer amqp) implements ControlScope.Listeners {
+    private record Ports(List<ListenerView> all, ClientServer clients) implements ControlScope.Listeners {
         @Override
         public List<ListenerView> open() {
             return areSuspended()
@@ -167,12 +170,12 @@ final class BrokerControl {
 
         @Override
         public boolean areSuspended() {
-            return amqp.isSuspended();
+            return clients.isSuspended();
         }
 
         @Override
         public void setSuspended(boolean areSuspended) {
-            amqp.setSuspended(areSuspended);
+            clients.setSuspended(areSuspended);
         }
     }
 

@@ -2,9 +2,10 @@ package io.leveret.node;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.control.ControlSignature;
-import io.leveret.node.amqp.server.AmqpServer;
+import io.leveret.node.amqp.server.AmqpProtocol;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
+import io.leveret.node.amqp.server.ClientServer;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.bridge.federation.Federation;
 import io.leveret.node.bridge.migration.Migrations;
@@ -36,13 +37,13 @@ import io.leveret.node.journal.Journal;
 import io.leveret.node.passive.LinkServer;
 import io.leveret.node.passive.LinkServices;
 import io.leveret.node.passive.ReplicationLinks;
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.MemoryWatch;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.ResourceWatch;
@@ -87,7 +88,7 @@ final class BrokerParts {
     final VirtualHosts vhosts;
     final Authenticator authenticator;
     final Permissions permissions;
-    final AmqpServer amqp;
+    final ClientServer clients;
     final ResourceWatch disk;
     final MemoryWatch memory;
     final ClusterAlarms alarms;
@@ -96,7 +97,7 @@ final class BrokerParts {
     final Bridges bridges;
     final ReplicationLinks links;
     final ClusterPlanner planner = new ClusterPlanner();
- final MessagePool pool = new MessagePool(this::poolBytes);
+    final MessagePool pool = new MessagePool(this::poolBytes);
 
     /** @param opened takes the parts that must be closed */
     BrokerParts(Base base, AmqpServerConfig listeners, CloseStack opened, FaultHandler faults) throws IOException {
@@ -126,27 +127,28 @@ final class BrokerParts {
         ClusterUsage usage = new ClusterUsage(() -> othersWithClients(store));
         LinkServices linked = linkServices();
         LinkServer server = opened.add(new LinkServer(linked));
-        amqp = opened.add(new AmqpServer(
-                listeners,
-                new BrokerServices(
-                        vhosts, authenticator, permissions, usage, server::answer, pool, base.journal()::isCongested),
+        clients = opened.add(new ClientServer(
+                listeners.limits(),
+                listeners.ownerPrefix(),
+                new BrokerServices(vhosts, authenticator, permissions, usage, pool, base.journal()::isCongested),
                 loops,
                 clock,
                 faults));
-        amqp.shareHeapWith(this::definitionBytes);
-        store.limits().shareHeapWith(amqp::clientBytes);
-        usage.listenTo(transport, loops.next(), amqp.connections());
-        amqp.connections().forgetDeletedExchanges(store);
+        clients.serve(new AmqpProtocol(listeners, server::answer));
+        clients.shareHeapWith(this::definitionBytes);
+        store.limits().shareHeapWith(clients::clientBytes);
+        usage.listenTo(transport, loops.next(), clients.connections());
+        clients.connections().forgetDeletedExchanges(store);
         SafetyLog.start(
                 store,
                 queue -> base.replicas().status(queue).thenApply(status -> status == null ? 0 : status.lacking()),
                 loops.all().get(0));
-        store.addListener(new Evictions(amqp.connections(), store));
+        store.addListener(new Evictions(clients.connections(), store));
         disk = opened.add(ResourceWatch.ofFolder(base.data(), DISK_LOW_BYTES));
         memory = opened.add(new MemoryWatch());
-        alarms = new ClusterAlarms(config.nodeName(), loops.next(), amqp.connections(), base.replicas());
+        alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), base.replicas());
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
-        amqp.connections().publishEvents(events);
+        clients.connections().publishEvents(events);
         alarms.publishEvents(events);
         timeline = opened.add(newTimeline(faults));
         alarms.recordIn(timeline);
@@ -159,7 +161,7 @@ final class BrokerParts {
     }
 
     private long poolBytes() {
-        return HeapShare.messagesBeside(definitionBytes() + amqp.clientBytes(), HeapShare.heapBytes());
+        return HeapShare.messagesBeside(definitionBytes() + clients.clientBytes(), HeapShare.heapBytes());
     }
 
     /** It lies beside the metadata, because a node that leaves its cluster must lose both. */
@@ -180,8 +182,8 @@ final class BrokerParts {
                 base.config().nodeName().value(),
                 base.config().limits().server().messageBytesMax(),
                 replies,
-                vhost -> amqp.connections().blockedBy(vhost),
-                (vhost, exchange, copies) -> amqp.connections().published(vhost, exchange, copies));
+                vhost -> clients.connections().blockedBy(vhost),
+                (vhost, exchange, copies) -> clients.connections().published(vhost, exchange, copies));
     }
 
     private LinkServices linkServices() {
@@ -190,7 +192,7 @@ final class BrokerParts {
                 base.store(),
                 new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop),
                 base.setAside(),
-                () -> amqp.connections().alarm(),
+                () -> clients.connections().alarm(),
                 loop,
                 base.clock(),
                 base.randomness());

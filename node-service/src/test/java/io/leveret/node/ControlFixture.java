@@ -10,8 +10,8 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
-import io.leveret.node.amqp.server.AmqpServer;
 import io.leveret.node.amqp.server.AmqpServerConfig;
+import io.leveret.node.amqp.server.ClientServer;
 import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -66,7 +66,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     private final SharedMetadata.Node store;
     private final LocalReplicas replicas;
     private final SetAside setAside;
-    private final AmqpServer amqp;
+    private final ClientServer amqp;
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -130,7 +130,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 listener.apply(AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", name + "/1")),
                 opened,
                 faults);
-        amqp = parts.amqp;
+        amqp = parts.clients;
         scope = BrokerControl.connect(parts);
         metadata.apply(FirstDefinitions.form(
                 "test",

@@ -277,7 +277,11 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
     }
 
     void checkComplete() {
-        if (!isClosed && transfer != null && transfer.isComplete() && (plan().ackMode() == AckMode.ON_CONFIRM || !Objects.requireNonNull(target).hasUnsent())) {
+        if (!isClosed
+                && transfer != null
+                && transfer.isComplete()
+                && (plan().ackMode() == AckMode.ON_CONFIRM
+                        || !Objects.requireNonNull(target).hasUnsent())) {
             LOG.info("{} has moved all {} messages", plan().shown(), transfer.published());
             owner.completed();
         }

@@ -1,7 +1,5 @@
 package io.leveret.node.bridge;
 
-import io.leveret.node.runtime.MessagePool;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.AccessRefusedException;
@@ -16,15 +14,15 @@ import io.leveret.node.broker.vhost.PublishPath;
 import io.leveret.node.broker.vhost.Routed;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.WayIn;
-import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.MessagePool;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange or a queue of this cluster as the target of a bridge. */
@@ -53,7 +51,7 @@ final class LocalTarget implements Target {
         this.broker = broker;
         this.plan = plan;
         this.address = address;
- this.unanswered = memory.share(MessagePool.Use.BRIDGES);
+        this.unanswered = memory.share(MessagePool.Use.BRIDGES);
         // The source delivers again what is not acknowledged, to the next run of this bridge.
         this.confirms = broker.vhosts().confirms(broker.executor(), plan.ackMode() == AckMode.ON_CONFIRM);
     }

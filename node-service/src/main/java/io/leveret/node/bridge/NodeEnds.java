@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ends of one bridge, in this cluster or at another broker.
  *
- 
+ *
  * @param counter of the messages that all bridges of this node have moved
  */
 record NodeEnds(

@@ -1,6 +1,5 @@
 package io.leveret.node.bridge;
 
-import io.leveret.node.standby.Lease;
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
 import io.leveret.node.amqp.client.ClientConnection;

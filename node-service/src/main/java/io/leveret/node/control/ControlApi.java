@@ -1,15 +1,11 @@
 package io.leveret.node.control;
 
-import io.leveret.node.runtime.MessagePool;
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.control.scope.ControlScope;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.control.definitions.DefinitionsResource;
 import io.leveret.node.control.http.ControlServlet;
 import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.RequestGuard;
-import io.leveret.node.control.http.RequestMemory;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.migration.MigrationResource;
 import io.leveret.node.control.resource.BackupResource;
@@ -48,7 +44,10 @@ import io.leveret.node.control.resource.TimelineResource;
 import io.leveret.node.control.resource.TopologyResource;
 import io.leveret.node.control.resource.UserResource;
 import io.leveret.node.control.resource.VhostResource;
+import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.NodeControl;
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import jakarta.servlet.http.HttpServlet;

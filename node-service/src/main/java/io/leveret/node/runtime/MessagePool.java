@@ -68,7 +68,8 @@ public final class MessagePool {
         private long used;
 
         /** Those with a {@link Holder}. */
- private int shares;
+        private int shares;
+
         private @Nullable Share overdrawn;
     }
 
@@ -83,7 +84,6 @@ public final class MessagePool {
     /** @param bytesMax may change; it is asked while the pool is locked */
     public MessagePool(LongSupplier bytesMax) {
         this.bytesMax = bytesMax;
-        
     }
 
     private Account account(Use use) {
@@ -262,8 +262,6 @@ public final class MessagePool {
             arePublishesOver = account(Use.PUBLISHES).used > Math.min(IN_FLIGHT_BYTES_MAX, limit(Use.PUBLISHES));
             want(wanted);
         }
-
-        
 
         private boolean fitsWithin(long bytes) {
             long limit = limit(use);

@@ -1,7 +1,5 @@
 package io.leveret.node.control;
 
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.runtime.MessagePool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,10 +15,11 @@ import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlServlet;
 import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.http.RequestGuard;
-import io.leveret.node.control.http.RequestMemory;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.http.TlsFront;
 import io.leveret.node.runtime.CloseStack;
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.tls.TlsFiles;
 import io.leveret.node.tls.TlsMaterial;

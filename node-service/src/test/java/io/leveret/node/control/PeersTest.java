@@ -1,6 +1,5 @@
 package io.leveret.node.control;
 
-import io.leveret.node.runtime.MessagePool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,9 +13,9 @@ import io.leveret.model.control.Receivers;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.ListenerView;
-import io.leveret.node.amqp.server.AmqpServer;
-import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.amqp.server.BrokerServices;
+import io.leveret.node.amqp.server.ClientServer;
+import io.leveret.node.amqp.server.ServerLimits;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UsageElsewhere;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -45,6 +44,7 @@ import io.leveret.node.metrics.NodeFacts;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
@@ -168,7 +168,10 @@ class PeersTest {
                 null,
                 Map.of(),
                 List::of,
-                "1", randomness, null, loops.next());
+                "1",
+                randomness,
+                null,
+                loops.next());
     }
 
     private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlScope.Listeners {
@@ -180,9 +183,10 @@ class PeersTest {
 
     /** The figures of a node that is low on memory. */
     private LocalFigures figures() {
-        AmqpServer amqp = new AmqpServer(
-                AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", SELF + "/1"),
-                new BrokerServices(null, null, new Permissions(store), UsageElsewhere.NOWHERE, null, null, () -> false),
+        ClientServer amqp = new ClientServer(
+                ServerLimits.usual(Long.MAX_VALUE),
+                SELF + "/1",
+                new BrokerServices(null, null, new Permissions(store), UsageElsewhere.NOWHERE, null, () -> false),
                 loops,
                 clock,
                 faults);
@@ -311,7 +315,13 @@ class PeersTest {
         Routes.Match match = routes.find("GET", path);
         return match.handler()
                 .handle(new ControlRequest(
-                        "GET", match.parts(), Map.of(), Map.of(), new byte[0], null, new RequestMemory(new MessagePool(() -> 0).share(MessagePool.Use.REQUESTS))));
+                        "GET",
+                        match.parts(),
+                        Map.of(),
+                        Map.of(),
+                        new byte[0],
+                        null,
+                        new RequestMemory(new MessagePool(() -> 0).share(MessagePool.Use.REQUESTS))));
     }
 
     private record Running(ControlScope scope) implements NodeControl {

@@ -1,16 +1,16 @@
 package io.leveret.node.runtime;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HeapShareTest {
- /** The live heap of an empty node, rounded up. */
-private static final long EMPTY_NODE_BYTES = 24 << 20;
+    /** The live heap of an empty node, rounded up. */
+    private static final long EMPTY_NODE_BYTES = 24 << 20;
 
     /** They are parts of {@link HeapShare#OBJECTS}. */
     private static final Set<HeapShare> OF_OBJECTS = EnumSet.of(HeapShare.DEFINITIONS, HeapShare.CLIENTS);

@@ -1,9 +1,10 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.server.ContentAssembler.Content;
+import io.leveret.node.amqp.server.ChannelPublisher.Content;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
+import io.leveret.node.amqp.wire.DeliverTemplate;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
@@ -32,17 +33,18 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>Closed</em>: the channel has ended, and its number is free.
  * </ul>
  */
-final class AmqpChannel implements ChannelContext {
+final class AmqpChannel implements MethodChannel {
     /** The command that ends the channel after all others, when the client has closed its connection. */
     private static final Object LEAVE = new Object();
 
     private final int number;
     private final ConnectionContext context;
-    private final ChannelCounters counters;
+    private final AmqpConnection connection;
+    private final FrameOutput out;
     private final ContentAssembler assembler;
-    private final ChannelTransaction transaction;
+    private final OpenChannel parts;
     private final ChannelPublisher publisher;
-    private final ChannelConsumers consumers;
+
     private final ChannelDispatch dispatch;
     private final CommandBacklog backlog;
     private State state = State.OPEN;
@@ -52,26 +54,29 @@ final class AmqpChannel implements ChannelContext {
     /** Class and method id of the running command, for channel.close. */
     private int currentId;
 
+    /** The publish that is being received, if it asks for the flag {@code immediate}. */
+    private BasicMethod.@Nullable Publish immediate;
+
     private String lastQueue = "";
     private long usedAtMillis;
 
-    AmqpChannel(int number, ConnectionContext context, long serial, ClientTotals totals) {
-        this.counters = new ChannelCounters(totals);
+    AmqpChannel(int number, ConnectionContext context, AmqpConnection connection, ConnectionRegistry registry) {
         this.number = number;
         this.context = context;
-        backlog = new CommandBacklog(context.control());
-        assembler = new ContentAssembler(context.limits().messageBytesMax(), context.bodies(), this::fail);
-        consumers = new ChannelConsumers(this, context, counters);
-        publisher = new ChannelPublisher(this, context, counters, consumers.replies(), serial);
-        transaction = new ChannelTransaction(this, context, publisher, consumers);
-        ChannelTopology topology = new ChannelTopology(this, context, publisher, consumers.replies());
+        this.connection = connection;
+        out = connection.frames();
+        backlog = new CommandBacklog(context.reading());
+        assembler = new ContentAssembler(context.limits().messageBytesMax(), connection.bodies(), this::fail);
+        parts = new OpenChannel(this, context, registry);
+        publisher = parts.publisher();
         dispatch = new ChannelDispatch(
                 this,
-                topology,
-                consumers,
+                connection,
+                new ChannelTopology(this, context, connection, parts),
+                parts.consumers(),
                 publisher,
-                transaction,
-                new ChannelReplication(this, context),
+                parts.transaction(),
+                new ChannelReplication(this, context, connection),
                 this::closeByClient);
         usedAtMillis = context.clock().currentTimeMillis();
     }
@@ -97,6 +102,7 @@ final class AmqpChannel implements ChannelContext {
         if (state == State.OPEN) {
             assembler.checkMethodAllowed();
             if (method instanceof BasicMethod.Publish publish) {
+                immediate = publish.isImmediate() ? publish : null;
                 assembler.start(publish);
             } else {
                 offer(method, 64 + (method instanceof ReplicationMethod part ? part.bytes().length : 0));
@@ -130,7 +136,7 @@ final class AmqpChannel implements ChannelContext {
 
     private void offerContent(@Nullable Content content) {
         if (content != null) {
-            offer(content, content.message().memoryBytes());
+            offer(immediate == null ? content : immediate, content.message().memoryBytes());
         }
     }
 
@@ -173,7 +179,7 @@ final class AmqpChannel implements ChannelContext {
         usedAtMillis = publisher.isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
         try {
             if (command instanceof Content content) {
-                currentId = content.method().id();
+                currentId = BasicMethod.Publish.ID;
                 publisher.publish(content);
             } else if (command == LEAVE) {
                 end(State.CLOSED);
@@ -243,7 +249,7 @@ final class AmqpChannel implements ChannelContext {
         AmqpException at =
                 fault.classId() == 0 && currentId != 0 ? fault.at(currentId >>> 16, currentId & 0xffff) : fault;
         if (at.scope() == AmqpException.Scope.CONNECTION) {
-            context.control().fail(at);
+            connection.fail(at);
             return;
         }
         end(State.CLOSING);
@@ -259,7 +265,7 @@ final class AmqpChannel implements ChannelContext {
         // At the end of this batch the queues get their unacked messages back. Then other connections may find them.
         context.executor().atEndOfBatch(() -> {
             write(new ChannelMethod.CloseOk());
-            context.control().released(number);
+            connection.released(number);
         });
     }
 
@@ -273,23 +279,21 @@ final class AmqpChannel implements ChannelContext {
     private void end(State next) {
         state = next;
         assembler.reset();
-        transaction.end();
-        consumers.close();
-        publisher.close();
+        parts.end();
         backlog.clear();
     }
 
-    ChannelCounters counters() {
-        return counters;
+    OpenChannel parts() {
+        return parts;
     }
 
     private void release() {
         state = State.CLOSED;
-        context.control().released(number);
+        connection.released(number);
     }
 
     private void write(Method method) {
-        context.out().method(number, method);
+        out.method(number, method);
     }
 
     @Override
@@ -302,7 +306,31 @@ final class AmqpChannel implements ChannelContext {
     @Override
     public void send(Method method, Message message) {
         if (state == State.OPEN) {
-            context.out().content(number, method, message);
+            out.content(number, method, message);
+        }
+    }
+
+    @Override
+    public void confirm(long tag, boolean isMultiple, boolean isConfirmed) {
+        send(isConfirmed ? new BasicMethod.Ack(tag, isMultiple) : new BasicMethod.Nack(tag, isMultiple, true));
+    }
+
+    @Override
+    public void returned(Message message) {
+        ReplyCode code = ReplyCode.NO_ROUTE;
+        send(new BasicMethod.Return(code.code(), code.name(), message.exchange(), message.routingKey()), message);
+    }
+
+    @Override
+    public DeliveryWriter writerFor(String consumerTag) {
+        DeliverTemplate template = new DeliverTemplate(number, consumerTag);
+        return (tag, isRedelivered, message) -> out.deliver(template, number, tag, isRedelivered, message);
+    }
+
+    @Override
+    public void cancelled(String consumerTag) {
+        if (connection.handshake().hasCapability("consumer_cancel_notify")) {
+            send(new BasicMethod.Cancel(consumerTag, true));
         }
     }
 
@@ -323,7 +351,7 @@ final class AmqpChannel implements ChannelContext {
 
     /** Closes the channel when a delivery has been unsettled for longer than the timeout. */
     void checkTimeout(long usualMillis) {
-        long timeoutMillis = state == State.OPEN ? consumers.timeouts().exceededMillis(usualMillis) : 0;
+        long timeoutMillis = state == State.OPEN ? parts.consumers().timeouts().exceededMillis(usualMillis) : 0;
         if (timeoutMillis > 0) {
             currentId = 0; // the error was not caused by a method of the client
             fail(AmqpException.channel(
@@ -335,32 +363,10 @@ final class AmqpChannel implements ChannelContext {
 
     void writable() {
         drain();
-        consumers.writable();
+        parts.consumers().writable();
     }
 
     ChannelStatistics statistics(InetSocketAddress peer, long usualTimeoutMillis) {
-        return new ChannelStatistics(
-                name(),
-                context.name(),
-                number,
-                context.vhost().name().value(),
-                context.login().user().value(),
-                peer.getAddress().getHostAddress(),
-                peer.getPort(),
-                state == State.OPEN ? "running" : "closing",
-                usedAtMillis,
-                consumers.unacked(),
-                publisher.unconfirmed(),
-                transaction.publishes(),
-                transaction.settlements(),
-                consumers.prefetch(),
-                consumers.globalPrefetch(),
-                transaction.isSelected(),
-                publisher.isConfirm(),
-                counters.report(),
-                counters.exchanges.snapshot(),
-                publisher.copies(),
-                counters.deliveries(),
-                consumers.statistics(usualTimeoutMillis));
+        return parts.statistics(peer, state == State.OPEN, usedAtMillis, usualTimeoutMillis);
     }
 }

@@ -1,10 +1,10 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UsageElsewhere;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.runtime.MessagePool;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -19,5 +19,5 @@ public record BrokerServices(
         Authenticator authenticator,
         Permissions permissions,
         UsageElsewhere usage,
-        ReplicationRequests replication, MessagePool memory,
+        MessagePool memory,
         BooleanSupplier isCongested) {}

@@ -1,15 +1,12 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.AmqpException;
-import io.leveret.node.amqp.wire.BasicMethod;
-import io.leveret.node.amqp.wire.DeliverTemplate;
-import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.broker.queue.SubscriptionRefusedException;
+import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.Firehose;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import java.util.ArrayList;
@@ -70,105 +67,104 @@ final class ChannelConsumers implements ConsumerSession.Host {
         return replies;
     }
 
-    void qos(BasicMethod.Qos method) {
-        if (method.prefetchSize() != 0) {
-            throw AmqpException.connection(
-                    ReplyCode.NOT_IMPLEMENTED,
-                    "prefetch_size!=0 (" + Integer.toUnsignedString(method.prefetchSize()) + ")");
-        }
-        if (method.isGlobal() || context.isQosPerChannel()) {
-            all.setLimit(method.prefetchCount());
-            prefetch = method.isGlobal() ? prefetch : 0; // it replaces the node's default
-        } else {
-            prefetch = method.prefetchCount();
-            all.setLimit(0); // as in RabbitMQ: the later call counts
-        }
-        channel.send(new BasicMethod.QosOk());
+    /** A consumer as the client asks for it. An empty tag is generated. */
+    public record Request(
+            String queue, String tag, boolean isNoAck, boolean isExclusive, Map<String, @Nullable Object> arguments) {}
+
+    /** The message of one {@link #get}, and how many are ready behind it. */
+    public record Fetched(long tag, boolean isRedelivered, Message message, int ready) {}
+
+    /** Sets the prefetch of all consumers together. */
+    void limitChannel(int deliveries, boolean keepsPrefetchOfEach) {
+        all.setLimit(deliveries);
+        prefetch = keepsPrefetchOfEach ? prefetch : 0;
     }
 
-    void consume(BasicMethod.Consume method) {
-        String name = channel.resolveQueue(method.queue());
+    /** Sets the prefetch of each later consumer. */
+    void limitEach(int deliveries) {
+        prefetch = deliveries;
+        all.setLimit(0); // as in RabbitMQ: the later call counts
+    }
+
+    /** @param opened gets the tag, before the first delivery */
+    void consume(Request request, Consumer<String> opened) {
+        String name = request.queue();
         boolean isReplies = name.equals(ReplyAddress.NAME);
         if (!isReplies) {
             context.rights().readQueue(context.queue(name));
         }
-        String tag = method.consumerTag().isEmpty() ? context.vhost().generateName("amq.ctag") : method.consumerTag();
+        String tag = request.tag().isEmpty() ? context.vhost().generateName("amq.ctag") : request.tag();
         if (consumers.get(tag) != null || replies.isConsumer(tag)) {
-            throw AmqpException.connection(ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
+            throw new BrokerException(BrokerException.Kind.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
         if (isReplies) {
-            replies.consume(method, tag, channel.number());
-            if (!method.isNoWait()) {
-                channel.send(new BasicMethod.ConsumeOk(tag));
-            }
+            replies.consume(request.isNoAck(), tag, channel.writerFor(tag));
+            opened.accept(tag);
             return;
         }
 
         QueueHandle known = context.vhost().findQueue(name, context.owner());
         if (known != null) {
-            subscribe(known, tag, method);
+            subscribe(known, tag, request, opened);
         } else {
-            channel.await(context.vhost().openQueue(name, context.owner()), queue -> subscribe(queue, tag, method));
+            channel.await(
+                    context.vhost().openQueue(name, context.owner()), queue -> subscribe(queue, tag, request, opened));
         }
     }
 
-    private void subscribe(QueueHandle queue, String tag, BasicMethod.Consume method) {
+    private void subscribe(QueueHandle queue, String tag, Request request, Consumer<String> opened) {
         Optional<String> fault =
-                ConsumerArguments.fault(method.arguments(), queue.name().toString());
+                ConsumerArguments.fault(request.arguments(), queue.name().toString());
         if (fault.isPresent()) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, fault.get());
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, fault.get());
         }
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/" + tag,
                 tag,
                 // What the channel's prefetch has no room for returns to the queue, so the channel acks in place of the
                 // client.
-                method.isNoAck() && all.limit() == 0,
-                method.isExclusive(),
-                method.isNoAck() ? 0 : prefetch,
+                request.isNoAck() && all.limit() == 0,
+                request.isExclusive(),
+                request.isNoAck() ? 0 : prefetch,
                 false,
-                method.arguments());
-        ConsumerSession session =
-                new ConsumerSession(this, context, channel.number(), queue, options, method.isNoAck());
+                request.arguments());
+        ConsumerSession session = new ConsumerSession(this, context, channel, queue, options, request.isNoAck());
         consumers.add(session);
         channel.await(
                 queue.subscribe(session, options),
                 subscription -> {
                     session.opened(subscription);
                     session.limit(all.limit());
-                    if (!method.isNoWait()) {
-                        channel.send(new BasicMethod.ConsumeOk(tag));
-                    }
+                    opened.accept(tag);
                     session.activate();
                     if (consumers.get(tag) != session) {
-                        notifyCancelled(tag); // the queue ended the consumer before consume-ok
+                        channel.cancelled(tag); // the queue ended the consumer before consume-ok
                     }
                 },
                 refusal -> {
                     consumers.remove(session);
                     if (refusal instanceof SubscriptionRefusedException) {
                         String text = "queue " + queue.name() + " in exclusive use";
-                        throw AmqpException.channel(ReplyCode.ACCESS_REFUSED, text);
+                        throw new BrokerException(BrokerException.Kind.ACCESS_REFUSED, text);
                     }
                     return false;
                 });
     }
 
-    void cancel(BasicMethod.Cancel method) {
-        String tag = method.consumerTag();
+    void cancel(String tag, Runnable done) {
         ConsumerSession session = consumers.get(tag);
         if (session == null || !consumers.remove(session)) {
             if (replies.isConsumer(tag)) {
                 replies.close();
             }
-            answerCancel(method);
+            done.run();
         } else if (session.options().isNoAck()) {
             // The queue counts the deliveries on their way as settled, so the client must get them before cancel-ok.
             // The answer to counts() arrives after them.
             session.cancelAtQueue();
             Consumer<@Nullable Object> finish = nothing -> {
                 session.cancel();
-                answerCancel(method);
+                done.run();
             };
             channel.await(session.queue().counts(), finish::accept, thrown -> {
                 finish.accept(null);
@@ -176,13 +172,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
             });
         } else {
             session.cancel();
-            answerCancel(method);
-        }
-    }
-
-    private void answerCancel(BasicMethod.Cancel method) {
-        if (!method.isNoWait()) {
-            channel.send(new BasicMethod.CancelOk(method.consumerTag()));
+            done.run();
         }
     }
 
@@ -191,32 +181,26 @@ final class ChannelConsumers implements ConsumerSession.Host {
         String tag = session.options().consumerTag();
         boolean wasKnown = consumers.remove(session);
         if (wasKnown && session.subscription() != null) {
-            notifyCancelled(tag);
+            channel.cancelled(tag);
         }
     }
 
-    private void notifyCancelled(String tag) {
-        if (context.isCancelNotified()) {
-            channel.send(new BasicMethod.Cancel(tag, true));
-        }
-    }
-
-    void get(BasicMethod.Get method) {
-        String name = channel.resolveQueue(method.queue());
+    /** @param then gets null when no message is ready */
+    void get(String name, boolean isNoAck, Consumer<@Nullable Fetched> then) {
         context.rights().readQueue(context.queue(name));
         QueueHandle known = context.vhost().findQueue(name, context.owner());
         if (known != null) {
-            get(known, method.isNoAck());
+            get(known, isNoAck, then);
         } else {
-            channel.await(context.vhost().openQueue(name, context.owner()), queue -> get(queue, method.isNoAck()));
+            channel.await(context.vhost().openQueue(name, context.owner()), queue -> get(queue, isNoAck, then));
         }
     }
 
-    private void get(QueueHandle queue, boolean isNoAck) {
+    private void get(QueueHandle queue, boolean isNoAck, Consumer<@Nullable Fetched> then) {
         GetKey key = new GetKey(queue, isNoAck);
         GetSession known = gets.get(key);
         if (known != null) {
-            get(queue, known);
+            get(queue, known, then);
             return;
         }
         GetSession session = new GetSession(
@@ -228,25 +212,25 @@ final class ChannelConsumers implements ConsumerSession.Host {
                 subscription -> {
                     session.opened(subscription);
                     gets.put(key, session);
-                    get(queue, session);
+                    get(queue, session, then);
                 },
                 refusal -> {
                     if (refusal instanceof SubscriptionRefusedException) {
-                        getEmpty(queue); // another consumer is exclusive
+                        getEmpty(queue, then); // another consumer is exclusive
                         return true;
                     }
                     return false;
                 });
     }
 
-    private void get(QueueHandle queue, GetSession session) {
+    private void get(QueueHandle queue, GetSession session, Consumer<@Nullable Fetched> then) {
         Subscription subscription = session.subscription();
         CompletionStage<Long> left =
                 subscription == null ? CompletableFuture.completedStage(-1L) : queue.get(subscription);
         channel.await(left, ready -> {
             GetSession.Got got = session.take();
             if (got == null) {
-                getEmpty(queue);
+                getEmpty(queue, then);
                 return;
             }
             long tag = session.isNoAck() ? unacked.skip() : unacked.add(session, got.number());
@@ -259,9 +243,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
             Message message = got.message();
             trace(session, message, got.isRedelivered());
             int count = (int) Math.max(0, Math.min(Integer.MAX_VALUE, ready));
-            channel.send(
-                    new BasicMethod.GetOk(tag, got.isRedelivered(), message.exchange(), message.routingKey(), count),
-                    message);
+            then.accept(new Fetched(tag, got.isRedelivered(), message, count));
         });
     }
 
@@ -270,9 +252,9 @@ final class ChannelConsumers implements ConsumerSession.Host {
         return counters.of(queue.name());
     }
 
-    private void getEmpty(QueueHandle queue) {
+    private void getEmpty(QueueHandle queue, Consumer<@Nullable Fetched> then) {
         countsOf(queue).gotEmpty++;
-        channel.send(new BasicMethod.GetEmpty());
+        then.accept(null);
     }
 
     @Override
@@ -290,8 +272,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
         }
         session.counts.redelivered += isRedelivered ? 1 : 0;
         trace(session, message, isRedelivered);
-        DeliverTemplate template = session.template();
-        context.out().deliver(template, channel.number(), tag, isRedelivered, message);
+        session.writer().write(tag, isRedelivered, message);
         if (!session.isNoAck()) {
             all.delivered(session);
         }
@@ -309,9 +290,9 @@ final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     /** Sends the answer to a request to the client. */
-    private void deliverReply(DeliverTemplate template, Message message) {
+    private void deliverReply(ChannelContext.DeliveryWriter writer, Message message) {
         counters.otherDeliveries.deliveredNoAck++;
-        context.out().deliver(template, channel.number(), unacked.skip(), false, message);
+        writer.write(unacked.skip(), false, message);
     }
 
     @Override
@@ -324,27 +305,15 @@ final class ChannelConsumers implements ConsumerSession.Host {
         all.pause(waiting);
     }
 
-    void ack(BasicMethod.Ack method) {
-        settle(method.deliveryTag(), method.isMultiple(), Settlement.ACK);
-    }
-
-    void nack(BasicMethod.Nack method) {
-        settle(method.deliveryTag(), method.isMultiple(), method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
-    }
-
-    void reject(BasicMethod.Reject method) {
-        settle(method.deliveryTag(), false, method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
-    }
-
-    private void settle(long tag, boolean isMultiple, Settlement settlement) {
+    void settle(long tag, boolean isMultiple, Settlement settlement) {
         HeldSettlements held = transaction;
         int count = held != null
                 ? unacked.take(
                         tag, isMultiple, (each, session, number) -> held.settle(each, session, number, settlement))
                 : unacked.settle(tag, isMultiple, (session, from, to) -> settleRange(session, from, to, settlement));
         if (count < 0) {
-            throw AmqpException.channel(
-                    ReplyCode.PRECONDITION_FAILED, "unknown delivery tag " + Long.toUnsignedString(tag));
+            throw new BrokerException(
+                    BrokerException.Kind.PRECONDITION_FAILED, "unknown delivery tag " + Long.toUnsignedString(tag));
         }
         all.resumeIfRoom();
     }
@@ -406,10 +375,7 @@ final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     /** Requeues all unsettled deliveries. */
-    void recover(boolean isRequeue) {
-        if (!isRequeue) {
-            throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "requeue=false");
-        }
+    void recover() {
         unacked.settleAll((session, from, to) -> settleRange(session, from, to, Settlement.REQUEUE));
         all.resumeIfRoom();
     }

@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.broker.message.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -17,11 +16,22 @@ interface ChannelContext {
     /** The connection's name and the number in parentheses. */
     String name();
 
-    /** Sends a method to the client. Does nothing once the channel is closing: a command may complete that late. */
-    void send(Method method);
+    /** @param isMultiple whether the confirm is for all publishes up to this tag that have had none */
+    void confirm(long tag, boolean isMultiple, boolean isConfirmed);
 
-    /** Sends a method and the message that belongs to it, as {@link #send(Method)} does. */
-    void send(Method method, Message message);
+    /** A mandatory publish has reached no queue. */
+    void returned(Message message);
+
+    /** Where the deliveries to a new consumer go. */
+    DeliveryWriter writerFor(String consumerTag);
+
+    /** The queue has ended a consumer. */
+    void cancelled(String consumerTag);
+
+    /** Sends deliveries to one consumer. */
+    interface DeliveryWriter {
+        void write(long tag, boolean isRedelivered, Message message);
+    }
 
     /** Suspends the channel until the stage completes, then continues the command. A failure closes the channel. */
     default <T extends @Nullable Object> void await(CompletionStage<T> stage, Consumer<T> then) {
@@ -36,15 +46,4 @@ interface ChannelContext {
      *     closes the channel
      */
     <T extends @Nullable Object> void await(CompletionStage<T> stage, Consumer<T> then, Predicate<Throwable> onFailure);
-
-    /**
-     * The name of the queue that a method refers to. An empty name refers to the last queue that this channel has
-     * declared.
-     *
-     * @throws io.leveret.node.amqp.wire.AmqpException when the name is empty and the channel has declared none
-     */
-    String resolveQueue(String name);
-
-    /** From now on an empty name refers to this queue. */
-    void rememberQueue(String name);
 }

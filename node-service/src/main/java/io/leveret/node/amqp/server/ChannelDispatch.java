@@ -12,6 +12,8 @@ import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.amqp.wire.TxMethod;
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.Subscription.Settlement;
 
 /**
  * Hands each method of an open channel to the part that runs it.
@@ -19,7 +21,8 @@ import io.leveret.node.amqp.wire.TxMethod;
  * @param close ends the channel on the client's channel.close
  */
 record ChannelDispatch(
-        ChannelContext channel,
+        MethodChannel channel,
+        AmqpConnection connection,
         ChannelTopology topology,
         ChannelConsumers consumers,
         ChannelPublisher publisher,
@@ -92,61 +95,102 @@ record ChannelDispatch(
 
     @Override
     public void onBasicQos(BasicMethod.Qos method) {
-        consumers.qos(method);
+        if (method.prefetchSize() != 0) {
+            throw AmqpException.connection(
+                    ReplyCode.NOT_IMPLEMENTED,
+                    "prefetch_size!=0 (" + Integer.toUnsignedString(method.prefetchSize()) + ")");
+        }
+        if (method.isGlobal() || connection.handshake().isQosPerChannel()) {
+            consumers.limitChannel(method.prefetchCount(), method.isGlobal());
+        } else {
+            consumers.limitEach(method.prefetchCount());
+        }
+        channel.send(new BasicMethod.QosOk());
     }
 
     @Override
     public void onBasicConsume(BasicMethod.Consume method) {
-        consumers.consume(method);
+        consumers.consume(
+                new ChannelConsumers.Request(
+                        channel.resolveQueue(method.queue()),
+                        method.consumerTag(),
+                        method.isNoAck(),
+                        method.isExclusive(),
+                        method.arguments()),
+                tag -> answer(method.isNoWait(), new BasicMethod.ConsumeOk(tag)));
+    }
+
+    private void answer(boolean isNoWait, Method answer) {
+        if (!isNoWait) {
+            channel.send(answer);
+        }
     }
 
     @Override
     public void onBasicCancel(BasicMethod.Cancel method) {
-        consumers.cancel(method);
+        String tag = method.consumerTag();
+        consumers.cancel(tag, () -> answer(method.isNoWait(), new BasicMethod.CancelOk(tag)));
     }
 
     @Override
     public void onBasicPublish(BasicMethod.Publish method) {
-        throw new IllegalStateException("a publish without its content");
+        // Any other publish goes to the publisher with its content.
+        throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
     }
 
     @Override
     public void onBasicGet(BasicMethod.Get method) {
-        consumers.get(method);
+        consumers.get(channel.resolveQueue(method.queue()), method.isNoAck(), got -> {
+            if (got == null) {
+                channel.send(new BasicMethod.GetEmpty());
+            } else {
+                Message message = got.message();
+                channel.send(
+                        new BasicMethod.GetOk(
+                                got.tag(), got.isRedelivered(), message.exchange(), message.routingKey(), got.ready()),
+                        message);
+            }
+        });
     }
 
     @Override
     public void onBasicAck(BasicMethod.Ack method) {
-        consumers.ack(method);
+        consumers.settle(method.deliveryTag(), method.isMultiple(), Settlement.ACK);
     }
 
     @Override
     public void onBasicReject(BasicMethod.Reject method) {
-        consumers.reject(method);
+        consumers.settle(method.deliveryTag(), false, method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
     @Override
     public void onBasicNack(BasicMethod.Nack method) {
-        consumers.nack(method);
+        consumers.settle(
+                method.deliveryTag(), method.isMultiple(), method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
     @Override
     public void onBasicRecover(BasicMethod.Recover method) {
-        consumers.recover(method.isRequeue());
+        recover(method.isRequeue());
         channel.send(new BasicMethod.RecoverOk());
     }
 
     @Override
     public void onBasicRecoverAsync(BasicMethod.RecoverAsync method) {
-        consumers.recover(method.isRequeue());
+        recover(method.isRequeue());
+    }
+
+    private void recover(boolean isRequeue) {
+        if (!isRequeue) {
+            throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "requeue=false");
+        }
+        consumers.recover();
     }
 
     @Override
     public void onConfirmSelect(ConfirmMethod.Select method) {
         publisher.select();
-        if (!method.isNoWait()) {
-            channel.send(new ConfirmMethod.SelectOk());
-        }
+        answer(method.isNoWait(), new ConfirmMethod.SelectOk());
     }
 
     @Override
@@ -156,17 +200,18 @@ record ChannelDispatch(
 
     @Override
     public void onTxSelect(TxMethod.Select method) {
-        transaction.select();
+        transaction.select(() -> channel.send(new TxMethod.SelectOk()));
     }
 
     @Override
     public void onTxCommit(TxMethod.Commit method) {
-        transaction.commit();
+        transaction.commit(() -> channel.send(new TxMethod.CommitOk()));
     }
 
     @Override
     public void onTxRollback(TxMethod.Rollback method) {
         transaction.rollback();
+        channel.send(new TxMethod.RollbackOk());
     }
 
     @Override

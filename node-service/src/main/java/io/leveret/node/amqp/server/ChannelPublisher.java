@@ -1,9 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.server.ContentAssembler.Content;
-import io.leveret.node.amqp.wire.AmqpException;
-import io.leveret.node.amqp.wire.BasicMethod;
-import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.Publisher;
@@ -26,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The publishing side of a channel: takes each publish along the {@link PublishPath}, and confirms it. Every publish
  * has a number, in confirm mode or not, and each of its queues answers it once. Used on the connection's event loop.
  */
-final class ChannelPublisher implements Publisher, PublishPath.Numbering, PublisherConfirms.Sink {
+final class ChannelPublisher implements Publisher, PublishPath.Numbering {
     /** The number of remembered queues from which deleted ones are removed. */
     private static final int QUEUES_SWEPT_AT_MIN = 64;
     /** Memory of one range of message ids. */
@@ -39,6 +35,7 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
     private final long serial;
     private final PublishPath path;
     private final PublisherConfirms confirms;
+    private final PublisherConfirms.Sink toClient;
     /** The queues that this channel has published to: they are told when it closes. */
     private final Map<QueueHandle, CopyCounts> queues = new IdentityHashMap<>();
 
@@ -58,6 +55,13 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
 
     private boolean isBatchEndPlanned;
     private boolean isClosed;
+
+    /**
+     * A publish with its message.
+     *
+     * @param isPlain whether no property needs a check: there are no headers, expiration, user id or direct reply-to
+     */
+    public record Content(Message message, boolean isMandatory, boolean isPlain) {}
 
     /** Holds the publishes of a channel in transaction mode until the commit, which gives them to {@link #enqueue}. */
     interface HeldPublishes {
@@ -83,6 +87,7 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
         this.counters = counters;
         this.replies = replies;
         this.serial = serial;
+        this.toClient = channel::confirm;
         this.path = context.vhost().path(WayIn.CLIENT, context.rights(), () -> context.tap(channel.number()), counters);
         this.confirms = new PublisherConfirms(context.window());
     }
@@ -99,7 +104,8 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
 
     void select() {
         if (transaction != null) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "cannot switch from tx to confirm mode");
+            throw new BrokerException(
+                    BrokerException.Kind.PRECONDITION_FAILED, "cannot switch from tx to confirm mode");
         }
         confirms.select();
         counters.confirmSelected();
@@ -120,9 +126,7 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
     }
 
     void publish(Content content) {
-        if (content.method().isImmediate()) {
-            throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
-        }
+
         Routed routed;
         try {
             routed = admit(content);
@@ -176,13 +180,13 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
         Message message = routed.message();
         long number = confirms.open(message.memoryBytes());
         if (routed.queues().isEmpty()) {
-            returnOrDrop(content.method(), message, routed.replies().isEmpty());
+            returnOrDrop(content.isMandatory(), message, routed.replies().isEmpty());
         }
         sending = number;
         path.send(this, this, routed, false);
         confirms.routed(number, routed.receivers());
         planBatchEnd();
-        context.control().published();
+        context.reading().published();
     }
 
     @Override
@@ -220,8 +224,8 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
      *
      * @param isDropped whether nobody at all receives the message
      */
-    private void returnOrDrop(BasicMethod.Publish method, Message message, boolean isDropped) {
-        if (!method.isMandatory()) {
+    private void returnOrDrop(boolean isMandatory, Message message, boolean isDropped) {
+        if (!isMandatory) {
             if (isDropped) {
                 counters.droppedUnroutable++;
                 counters.exchanges.unroutable(message.exchange(), false);
@@ -230,10 +234,7 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
         }
         counters.returnedUnroutable++;
         counters.exchanges.unroutable(message.exchange(), true);
-        channel.send(
-                new BasicMethod.Return(
-                        ReplyCode.NO_ROUTE.code(), ReplyCode.NO_ROUTE.name(), method.exchange(), method.routingKey()),
-                message);
+        channel.returned(message);
     }
 
     @Override
@@ -246,7 +247,7 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
             transaction.answered(number, isConfirmed);
         }
         planBatchEnd();
-        context.control().answered();
+        context.reading().answered();
     }
 
     private void planBatchEnd() {
@@ -260,19 +261,11 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
         isBatchEndPlanned = false;
         path.endBatch();
         if (!isClosed) {
-            counters.confirmed += confirms.collect(this);
+            counters.confirmed += confirms.collect(toClient);
             if (transaction != null) {
                 transaction.advance();
             }
         }
-    }
-
-    @Override
-    public void confirm(long deliveryTag, boolean isMultiple, boolean isConfirmed) {
-        channel.send(
-                isConfirmed
-                        ? new BasicMethod.Ack(deliveryTag, isMultiple)
-                        : new BasicMethod.Nack(deliveryTag, isMultiple, true));
     }
 
     /** What this channel has published to each queue, for at most {@link ChannelCounters#QUEUES_MAX} queues. */
@@ -304,7 +297,8 @@ final class ChannelPublisher implements Publisher, PublishPath.Numbering, Publis
     void close() {
         isClosed = true;
         confirms.abandon();
-        context.control().answered();
+        context.window().settle();
+        context.reading().answered();
         queues.keySet().forEach(queue -> queue.publisherClosed(this));
         queues.clear();
     }

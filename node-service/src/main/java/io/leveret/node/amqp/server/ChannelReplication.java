@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class ChannelReplication {
     private static final int BYTES_MAX = 32 << 20;
 
-    private final ChannelContext channel;
+    private final MethodChannel channel;
     private final ConnectionContext context;
+    private final AmqpConnection connection;
     private @Nullable ByteArrayOutputStream request;
 
-    ChannelReplication(ChannelContext channel, ConnectionContext context) {
+    ChannelReplication(MethodChannel channel, ConnectionContext context, AmqpConnection connection) {
+        this.connection = connection;
         this.channel = channel;
         this.context = context;
     }
@@ -22,7 +24,7 @@ final class ChannelReplication {
     void take(ReplicationMethod part) {
         context.rights().enter(context.vhost().name());
         context.rights().administer("replication");
-        context.control().replicates();
+        ReplicationRequests replication = connection.replicates();
         ByteArrayOutputStream begun = request == null ? new ByteArrayOutputStream() : request;
         request = null;
         if (begun.size() + part.bytes().length > BYTES_MAX) {
@@ -32,7 +34,7 @@ final class ChannelReplication {
         begun.writeBytes(part.bytes());
         if (part.isLast()) {
             channel.await(
-                    context.replication().answer(context.vhost().name(), begun.toByteArray()),
+                    replication.answer(context.vhost().name(), begun.toByteArray()),
                     answer -> ReplicationMethod.partsOf(answer).forEach(channel::send));
         } else {
             request = begun;

@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.model.UserName;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.Method;
@@ -19,20 +18,25 @@ import org.jspecify.annotations.Nullable;
 final class ChannelTable {
     private final ConnectionRegistry registry;
     private final ConnectionContext context;
-    private final UserName user;
+    private final AmqpConnection connection;
     private final int max;
     /** For queues without a timeout of their own. 0: deliveries may stay unsettled for ever. */
     private final long settleTimeoutMillis;
 
     private final IntObjectHashMap<AmqpChannel> channels = new IntObjectHashMap<>();
-    private final IntObjectHashMap<Admission.Permit> permits = new IntObjectHashMap<>();
+
     private @Nullable Cancellable timer;
     private @Nullable Runnable whenLeft;
 
-    ChannelTable(ConnectionRegistry registry, ConnectionContext context, int max, long settleTimeoutMillis) {
+    ChannelTable(
+            ConnectionRegistry registry,
+            ConnectionContext context,
+            AmqpConnection connection,
+            int max,
+            long settleTimeoutMillis) {
         this.registry = registry;
         this.context = context;
-        this.user = context.login().user();
+        this.connection = connection;
         this.max = max;
         this.settleTimeoutMillis = settleTimeoutMillis;
     }
@@ -64,29 +68,10 @@ final class ChannelTable {
                     "number of channels opened (" + channels.size() + ") has reached the negotiated channel_max (" + max
                             + ")");
         }
-        Admission.Permit permit =
-                registry.admission().channel(user, context.vhost().name(), context.executor());
-        AmqpChannel channel = new AmqpChannel(number, context, registry.nextSerial(), registry.totals());
+        AmqpChannel channel = new AmqpChannel(number, context, connection, registry);
         channels.put(number, channel);
-        permits.put(number, permit);
-        registry.channelOpened();
-        context.events().channelOpened(context, number);
         scheduleTimeouts();
-        channel.await(permit.decision(), refusal -> {
-            if (refusal != null) {
-                throw AmqpException.connection(ReplyCode.NOT_ALLOWED, refusal);
-            }
-            channel.send(new ChannelMethod.OpenOk());
-        });
-    }
-
-    private void free(AmqpChannel channel) {
-        registry.channelClosed(context.vhost().name(), channel.counters());
-        context.events().channelClosed(context, channel.number());
-        Admission.Permit permit = permits.remove(channel.number());
-        if (permit != null) {
-            permit.release();
-        }
+        channel.parts().awaitAdmission(() -> channel.send(new ChannelMethod.OpenOk()));
     }
 
     /** One timer serves all channels. It runs only while there is one. */
@@ -110,7 +95,7 @@ final class ChannelTable {
     void released(int number) {
         AmqpChannel gone = channels.remove(number);
         if (gone != null) {
-            free(gone);
+            gone.parts().free();
         }
         Runnable then = whenLeft;
         if (then != null && channels.isEmpty()) {
@@ -145,7 +130,7 @@ final class ChannelTable {
         channels.clear();
         all.forEach(channel -> {
             channel.terminate();
-            free(channel);
+            channel.parts().free();
         });
     }
 

@@ -18,17 +18,18 @@ import java.util.concurrent.CompletionStage;
  * io.leveret.node.broker.vhost.VirtualHost} has the rules. Used on the connection's event loop.
  */
 final class ChannelTopology {
-    private final ChannelContext channel;
+    private final MethodChannel channel;
     private final ConnectionContext context;
+    private final AmqpConnection connection;
     private final ChannelPublisher publisher;
     private final DirectReplies replies;
 
-    ChannelTopology(
-            ChannelContext channel, ConnectionContext context, ChannelPublisher publisher, DirectReplies replies) {
+    ChannelTopology(MethodChannel channel, ConnectionContext context, AmqpConnection connection, OpenChannel parts) {
+        this.connection = connection;
         this.channel = channel;
         this.context = context;
-        this.publisher = publisher;
-        this.replies = replies;
+        this.publisher = parts.publisher();
+        this.replies = parts.consumers().replies();
     }
 
     void declareExchange(ExchangeMethod.Declare method) {
@@ -113,7 +114,7 @@ final class ChannelTopology {
      * too early.
      */
     private void forgetIfGone() {
-        if (context.control().isGone()) {
+        if (connection.isGone()) {
             context.vhost().closeOwner(context.owner());
         }
     }

@@ -1,13 +1,11 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.server.ContentAssembler.Content;
-import io.leveret.node.amqp.wire.AmqpException;
-import io.leveret.node.amqp.wire.ReplyCode;
-import io.leveret.node.amqp.wire.TxMethod;
+import io.leveret.node.amqp.server.ChannelPublisher.Content;
 import io.leveret.node.broker.message.RunSetBuilder;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.Routed;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -74,18 +72,19 @@ final class ChannelTransaction implements ChannelPublisher.HeldPublishes, Channe
     }
 
     /** Enters transaction mode. Does nothing more when the channel is in it already. */
-    void select() {
+    void select(Runnable done) {
         if (publisher.isConfirm()) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "cannot switch from confirm to tx mode");
+            throw new BrokerException(
+                    BrokerException.Kind.PRECONDITION_FAILED, "cannot switch from confirm to tx mode");
         }
         if (isSelected()) {
-            channel.send(new TxMethod.SelectOk());
+            done.run();
             return;
         }
         phase = Phase.HOLDING;
         publisher.holdPublishes(this);
         consumers.holdSettlements(this);
-        channel.await(consumers.identify(), nothing -> channel.send(new TxMethod.SelectOk()));
+        channel.await(consumers.identify(), nothing -> done.run());
     }
 
     @Override
@@ -99,7 +98,7 @@ final class ChannelTransaction implements ChannelPublisher.HeldPublishes, Channe
         if (!held.publish(new Held(content, routed))) {
             throw tooLarge();
         }
-        context.control().published();
+        context.reading().published();
     }
 
     @Override
@@ -110,15 +109,15 @@ final class ChannelTransaction implements ChannelPublisher.HeldPublishes, Channe
         }
     }
 
-    private static AmqpException tooLarge() {
+    private static BrokerException tooLarge() {
         return tooLarge("more than " + Transaction.STEPS_MAX + " publishes and acknowledgements");
     }
 
-    private static AmqpException tooLarge(String why) {
-        return AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "transaction too large: " + why);
+    private static BrokerException tooLarge(String why) {
+        return new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "transaction too large: " + why);
     }
 
-    void commit() {
+    void commit(Runnable committed) {
         checkSelected();
         CompletableFuture<Void> done = new CompletableFuture<>();
         committing = done;
@@ -126,18 +125,17 @@ final class ChannelTransaction implements ChannelPublisher.HeldPublishes, Channe
         firstNumber = publisher.nextNumber();
         phase = Phase.PUBLISHING;
         advance();
-        channel.await(done, nothing -> channel.send(new TxMethod.CommitOk()));
+        channel.await(done, nothing -> committed.run());
     }
 
     void rollback() {
         checkSelected();
         end();
-        channel.send(new TxMethod.RollbackOk());
     }
 
     private void checkSelected() {
         if (!isSelected()) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "channel is not transactional");
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "channel is not transactional");
         }
     }
 
@@ -175,7 +173,7 @@ final class ChannelTransaction implements ChannelPublisher.HeldPublishes, Channe
             committing = null;
             if (isRefused) {
                 done.completeExceptionally(
-                        AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "partial tx completion"));
+                        new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "partial tx completion"));
             } else {
                 done.complete(null);
             }

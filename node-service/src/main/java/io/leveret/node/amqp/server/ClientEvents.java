@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * look-up each while nobody wants them. Called on the event loop of the connection concerned.
  */
 final class ClientEvents implements ConnectionContext.Events {
-    private static final String PROTOCOL = "{0,9,1}";
+
     private static final String AUTHOR = "user_who_performed_action";
 
     private volatile @Nullable BrokerEvents events;
@@ -90,7 +90,7 @@ final class ClientEvents implements ConnectionContext.Events {
 
     private static Map<String, Object> socket(Endpoints endpoints) {
         Map<String, Object> fields = new HashMap<>();
-        fields.put("protocol", PROTOCOL);
+        fields.put("protocol", endpoints.protocol().inEvents());
         fields.put("host", numbers(endpoints.local().getAddress()));
         fields.put("port", (long) endpoints.local().getPort());
         fields.put("peer_host", numbers(endpoints.remote().getAddress()));

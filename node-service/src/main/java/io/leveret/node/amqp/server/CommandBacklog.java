@@ -13,13 +13,13 @@ final class CommandBacklog {
     static final int COMMANDS_MAX = 1024;
     static final int BYTES_MAX = 4 << 20;
 
-    private final ConnectionContext.Control connection;
+    private final ReadingGate reading;
     private final ArrayDeque<Object> commands = new ArrayDeque<>();
     private int bytes;
     private boolean isLong;
 
-    CommandBacklog(ConnectionContext.Control connection) {
-        this.connection = connection;
+    CommandBacklog(ReadingGate reading) {
+        this.reading = reading;
     }
 
     boolean isEmpty() {
@@ -31,7 +31,7 @@ final class CommandBacklog {
         bytes += commandBytes;
         if (!isLong && (commands.size() >= COMMANDS_MAX || bytes >= BYTES_MAX)) {
             isLong = true;
-            connection.backlog(true);
+            reading.backlog(true);
         }
     }
 
@@ -50,7 +50,7 @@ final class CommandBacklog {
         bytes = 0;
         if (isLong) {
             isLong = false;
-            connection.backlog(false);
+            reading.backlog(false);
         }
     }
 }

@@ -10,7 +10,6 @@ import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.ProtocolHeader;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.Login;
-import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
@@ -22,18 +21,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One client connection, with its {@link ConnectionState}. Used on the event loop of its socket. */
-final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionContext.Control, OpenConnection {
+final class ConnectionHandler
+        implements ClientProtocol.Connection, FrameSink, Handshake.Host, AmqpConnection, OpenConnection {
     static final int HANDSHAKE_SECONDS_MAX = 10;
     static final int CLOSING_SECONDS_MAX = 10;
-    /** The event that asks the socket's handler for the bytes that arrived while an alarm blocked the connection. */
-    static final Object UNBLOCKED = new Object();
-
     /** Clients give up waiting for close-ok after some seconds. */
     private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     /** The delay before a refused client is disconnected: it slows down the guessing of passwords. */
@@ -44,18 +40,18 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     private final Channel socket;
     private final Endpoints endpoints;
     private final AmqpServerConfig config;
-    private final BrokerServices services;
+    private final ReplicationRequests replication;
     private final ConnectionRegistry registry;
     private final SerialExecutor executor;
-    private final NodeClock clock;
-    private final Outbound out;
+    private final SendBuffer buffer;
+    private final FrameOutput out;
     private final FrameDecoder decoder;
     private final Handshake handshake;
     private final PublishWindow window;
     private final IncomingBodies bodies;
     private final ReadingGate reading;
     private final ReadPauses pauses;
-    private final PublisherBlock block;
+
     private final HeartbeatTimer heartbeats;
     private final HeldAnswer held;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -66,51 +62,48 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     private Cancellable timeout;
     private @Nullable ConnectionContext context;
     private @Nullable ChannelTable channels;
+    private @Nullable PublisherBlock block;
 
     ConnectionHandler(
             Channel socket,
             AmqpServerConfig config,
-            BrokerServices services,
-            ConnectionRegistry registry,
-            SerialExecutor executor,
-            NodeClock clock) {
+            ReplicationRequests replication,
+            ClientServer server,
+            SerialExecutor executor) {
+        BrokerServices services = server.services();
+        NodeClock clock = server.clock();
         this.socket = socket;
-        this.endpoints = Endpoints.of(socket);
+        this.endpoints = Endpoints.of(socket, AmqpProtocol.NAMES);
         this.config = config;
-        this.services = services;
-        this.registry = registry;
+        this.replication = replication;
+        this.registry = server.connections();
         this.executor = executor;
-        this.clock = clock;
+
         this.window = new PublishWindow(services.memory(), services.isCongested());
         this.reading = new ReadingGate(socket, window);
         this.bodies = new IncomingBodies(window, executor, reading);
         this.pauses = new ReadPauses(reading, executor, clock);
-        this.out = new Outbound(
+        this.buffer = new SendBuffer(
                 socket,
                 executor,
                 reading,
                 this::writable,
                 () -> giveUp("is not reading from its socket (send timeout)"));
+        this.out = new FrameOutput(buffer);
         this.heartbeats = new HeartbeatTimer(
                 executor,
-                out,
-                () -> new HeartbeatTimer.Received(receivedBytes, reading.isReading()),
+                out::heartbeat,
+                () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, reading.isReading()),
                 () -> giveUp("missed heartbeats"));
         this.held = new HeldAnswer(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
         this.decoder = new FrameDecoder(this, config.frameBytesMax());
-        this.handshake = new Handshake(config, services, registry, this);
-        this.block = new PublisherBlock(
-                () -> registry.blockedBy(
-                        context == null ? null : context.vhost().name()),
-                reading,
-                handshake,
-                this::send);
+        this.handshake = new Handshake(config, server, this);
         this.connectedAtMillis = clock.currentTimeMillis();
         this.timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_SECONDS_MAX));
     }
 
-    /** Handles the complete frames in the buffer; an incomplete one stays there. */
-    void received(ByteBuf in, int newBytes) {
+    @Override
+    public void received(ByteBuf in, int newBytes) {
         receivedBytes += newBytes;
         boolean isMore = true;
         while (isMore) {
@@ -121,7 +114,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
             }
         }
         window.settle();
- pauses.afterRead(newBytes);
+        pauses.afterRead(newBytes);
     }
 
     private boolean takeNext(ByteBuf in) {
@@ -164,8 +157,8 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                 "connection {} refused: expected the AMQP 0-9-1 protocol header, got {}",
                 endpoints.name(),
                 ProtocolHeader.shown(opening));
-        out.raw(ProtocolHeader.spoken());
-        out.flushAndClose();
+        buffer.open().writeBytes(ProtocolHeader.spoken());
+        buffer.flushAndClose();
         return true;
     }
 
@@ -177,7 +170,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
                     onConnectionMethod(method);
                 } else {
                     channels().onMethod(channel, method);
-                    if (method instanceof BasicMethod.Publish && state == ConnectionState.RUNNING) {
+                    if (method instanceof BasicMethod.Publish && state == ConnectionState.RUNNING && block != null) {
                         block.publishing();
                     }
                 }
@@ -205,8 +198,7 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
             channels().leave(this::left);
         } else if (method instanceof ConnectionMethod.UpdateSecret update) {
             // Passwords do not expire, so there is nothing to renew or to refuse.
-            LOG.info(
-                    "connection {} updated its secret, reason: {}", endpoints.name(), Handshake.shown(update.reason()));
+            LOG.info("connection {} updated its secret, reason: {}", endpoints.name(), Entrance.shown(update.reason()));
             send(new ConnectionMethod.UpdateSecretOk());
         } else {
             throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "unexpected method in connection state running")
@@ -285,17 +277,8 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     }
 
     @Override
-    public <T extends @Nullable Object> void await(
-            CompletionStage<T> stage, Consumer<T> then, Consumer<Throwable> onFailure) {
-        stage.whenComplete((value, thrown) -> executor.run(() -> {
-            if (state == ConnectionState.HANDSHAKE) {
-                if (thrown == null) {
-                    then.accept(value);
-                } else {
-                    onFailure.accept(thrown);
-                }
-            }
-        }));
+    public boolean isInHandshake() {
+        return state == ConnectionState.HANDSHAKE;
     }
 
     @Override
@@ -334,35 +317,28 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     }
 
     @Override
-    public void opened(Handshake done, Login login, VirtualHost vhost) {
+    public void opened(Login login, VirtualHost vhost) {
         timeout.cancel();
-        ConnectionContext open = new ConnectionContext(
-                endpoints.name(),
-                config.ownerPrefix() + "/" + registry.nextSerial(),
-                login,
-                vhost.by(login.user().value()),
-                new UserRights(services.permissions(), login.user()),
-                services.replication(),
-                executor,
-                clock,
-                out,
-                window,
-                config.limits(), bodies,
-                registry.admission(),
-                done.hasCapability("consumer_cancel_notify"),
-                done.isQosPerChannel(),
-                registry.events(),
-                this);
+        ConnectionContext open = handshake.entrance().context(login, vhost, buffer, reading);
         context = open;
-        channels = new ChannelTable(registry, open, done.channelMax(), config.settleTimeoutMillis());
+        channels =
+                new ChannelTable(registry, open, this, handshake.agreed().channelMax(), config.settleTimeoutMillis());
+        block = new PublisherBlock(registry, open, this::tellBlocked);
         state = ConnectionState.RUNNING;
         send(new ConnectionMethod.OpenOk());
         LOG.info("connection {} opened: user '{}', vhost '{}'", endpoints.name(), login.user(), vhost.name());
-        registry.opened(this);
-        if (!services.permissions().mayEnter(login.user(), vhost.name())) {
-            // Access was withdrawn after the handshake checked it, and before the registry could close this connection.
-            force("access of user '" + login.user() + "' to vhost '" + vhost.name() + "' was withdrawn");
+        handshake.entrance().opened(this, open);
+    }
+
+    private void tellBlocked(@Nullable String reason) {
+        if (state == ConnectionState.RUNNING && handshake.hasCapability("connection.blocked")) {
+            send(reason == null ? new ConnectionMethod.Unblocked() : new ConnectionMethod.Blocked(reason));
         }
+    }
+
+    @Override
+    public void broken() {
+        fail(AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error, see the log of the node"));
     }
 
     private void giveUp(String why) {
@@ -402,33 +378,31 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
     }
 
     @Override
-    public void published() {
-        reading.published();
-    }
-
-    @Override
     public void unblock() {
-        boolean wasBlocked = isBlocked();
-        block.cleared(state == ConnectionState.RUNNING);
-        if (wasBlocked && !isBlocked()) {
-            socket.pipeline().fireUserEventTriggered(UNBLOCKED);
+        if (block != null) {
+            block.cleared();
         }
     }
 
     @Override
-    public void answered() {
-        reading.answered();
- window.settle();
+    public FrameOutput frames() {
+        return out;
     }
 
     @Override
-    public void backlog(boolean isLong) {
-        reading.backlog(isLong);
+    public IncomingBodies bodies() {
+        return bodies;
     }
 
     @Override
-    public void replicates() {
+    public Handshake handshake() {
+        return handshake;
+    }
+
+    @Override
+    public ReplicationRequests replicates() {
         isReplicating = true;
+        return replication;
     }
 
     @Override
@@ -441,15 +415,15 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         channels().released(channel);
     }
 
-    /** The socket accepts more bytes again. */
-    void writable() {
-        if (out.takeMore() && (state == ConnectionState.RUNNING || state == ConnectionState.LEAVING)) {
+    @Override
+    public void writable() {
+        if (buffer.takeMore() && (state == ConnectionState.RUNNING || state == ConnectionState.LEAVING)) {
             channels().writable();
         }
     }
 
-    /** The socket is closed. Called once. */
-    void disconnected() {
+    @Override
+    public void disconnected() {
         if (isBlocked()) {
             LOG.warn(
                     "connection {} closed while blocked by a resource alarm; what it published while blocked is dropped",
@@ -462,18 +436,17 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         heartbeats.stop();
         held.forget();
         endChannels();
-        out.discard();
+        buffer.discard();
         ConnectionContext was = context;
         if (was != null) {
-            registry.closed(this);
-            was.vhost().closeOwner(was.owner());
+            handshake.entrance().closed(this, was);
         }
         gone.complete(null);
     }
 
     /** Ends the channels and releases the permit of the connection, before the client is told of the close. */
     private void endChannels() {
-        handshake.leave();
+        handshake.entrance().leave();
         if (channels != null) {
             channels.terminate();
         }
@@ -520,14 +493,15 @@ final class ConnectionHandler implements FrameSink, Handshake.Host, ConnectionCo
         return ConnectionStatistics.of(
                 endpoints,
                 context,
-                handshake,
+                handshake.agreed(),
                 new ConnectionStatistics.Figures(
                         connectedAtMillis,
                         shown,
                         channels == null ? 0 : channels.size(),
                         receivedBytes,
-                        decoder.frames()),
-                out);
+                        decoder.frames(),
+                        out.sentFrames()),
+                buffer);
     }
 
     @Override

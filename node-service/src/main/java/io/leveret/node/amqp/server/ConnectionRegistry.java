@@ -44,7 +44,6 @@ public final class ConnectionRegistry {
 
     ConnectionRegistry(Admission admission) {
         this.admission = admission;
-        
     }
 
     /** How many connections and channels were opened and closed since the node started. */

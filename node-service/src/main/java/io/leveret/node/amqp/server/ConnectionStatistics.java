@@ -38,15 +38,25 @@ public record ConnectionStatistics(
         long sentFrames,
         long sendPendingBytes) {
     /** The figures that the connection itself keeps. */
-    record Figures(long connectedAtMillis, String state, int channels, long receivedBytes, long receivedFrames) {}
+    record Figures(
+            long connectedAtMillis,
+            String state,
+            int channels,
+            long receivedBytes,
+            long receivedFrames,
+            long sentFrames) {}
+
+    /** What the client has said and agreed when it connected. */
+    public record Agreed(
+            String mechanism,
+            Map<String, @Nullable Object> clientProperties,
+            int channelMax,
+            int frameBytesMax,
+            int heartbeatSeconds) {}
 
     static ConnectionStatistics of(
-            Endpoints endpoints,
-            @Nullable ConnectionContext context,
-            Handshake handshake,
-            Figures figures,
-            Outbound out) {
-        Map<String, @Nullable Object> client = handshake.clientProperties();
+            Endpoints endpoints, @Nullable ConnectionContext context, Agreed agreed, Figures figures, SendBuffer out) {
+        Map<String, @Nullable Object> client = agreed.clientProperties();
         return new ConnectionStatistics(
                 endpoints.name(),
                 context == null ? "" : context.vhost().name().value(),
@@ -56,19 +66,19 @@ public record ConnectionStatistics(
                 endpoints.local().getAddress().getHostAddress(),
                 endpoints.local().getPort(),
                 endpoints.tls(),
-                handshake.mechanism(),
+                agreed.mechanism(),
                 client,
                 client.get("connection_name") instanceof String text ? text : null,
-                handshake.channelMax(),
-                handshake.frameBytesMax(),
-                handshake.heartbeatSeconds(),
+                agreed.channelMax(),
+                agreed.frameBytesMax(),
+                agreed.heartbeatSeconds(),
                 figures.connectedAtMillis,
                 figures.state,
                 figures.channels,
                 figures.receivedBytes,
                 figures.receivedFrames,
                 out.sentBytes(),
-                out.sentFrames(),
+                figures.sentFrames,
                 out.pendingBytes());
     }
 }

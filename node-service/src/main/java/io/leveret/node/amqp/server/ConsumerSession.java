@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.DeliverTemplate;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription;
@@ -23,11 +22,11 @@ final class ConsumerSession extends DeliverySession {
     private final Host channel;
     private final ConnectionContext context;
     private final int channelNumber;
-    private final Outbound out;
+    private final SendBuffer out;
     private final QueueHandle queue;
     private final SubscriptionOptions options;
     private final boolean isNoAck;
-    private final DeliverTemplate template;
+    private final ChannelContext.DeliveryWriter writer;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     /** The deliveries that {@link ChannelPrefetch} counts against the share of this consumer. */
     long served;
@@ -70,19 +69,19 @@ final class ConsumerSession extends DeliverySession {
     ConsumerSession(
             Host channel,
             ConnectionContext context,
-            int channelNumber,
+            ChannelContext wire,
             QueueHandle queue,
             SubscriptionOptions options,
             boolean isNoAck) {
         super(context.executor(), channel::isTransactional, channel.countsOf(queue));
         this.channel = channel;
         this.context = context;
-        this.channelNumber = channelNumber;
+        this.channelNumber = wire.number();
         this.out = context.out();
         this.queue = queue;
         this.options = options;
         this.isNoAck = isNoAck;
-        this.template = new DeliverTemplate(channelNumber, options.consumerTag());
+        this.writer = wire.writerFor(options.consumerTag());
     }
 
     @Override
@@ -98,8 +97,8 @@ final class ConsumerSession extends DeliverySession {
         return isNoAck;
     }
 
-    DeliverTemplate template() {
-        return template;
+    ChannelContext.DeliveryWriter writer() {
+        return writer;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.AmqpException;
-import io.leveret.node.amqp.wire.ReplyCode;
+import io.leveret.node.broker.vhost.BrokerException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,12 +17,12 @@ final class ConsumerTable {
         this.context = context;
     }
 
-    /** @throws AmqpException when the channel or the node has no room for another consumer */
+    /** @throws BrokerException when the channel or the node has no room for another consumer */
     void add(ConsumerSession session) {
         long most = context.limits().consumers().consumersMax();
         if (most >= 0 && sessions.size() >= most) {
-            throw AmqpException.connection(
-                    ReplyCode.NOT_ALLOWED, "reached maximum (" + most + ") of consumers per channel");
+            throw new BrokerException(
+                    BrokerException.Kind.NOT_ALLOWED, "reached maximum (" + most + ") of consumers per channel");
         }
         Admission.Permit permit = context.admission()
                 .consumer(
@@ -33,7 +32,7 @@ final class ConsumerTable {
                         context.executor());
         String refusal = permit.decision().toCompletableFuture().getNow(null);
         if (refusal != null) {
-            throw AmqpException.connection(ReplyCode.NOT_ALLOWED, refusal);
+            throw new BrokerException(BrokerException.Kind.NOT_ALLOWED, refusal);
         }
         sessions.put(session.options().consumerTag(), session);
         permits.put(session.options().consumerTag(), permit);

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.amqp.server.ChannelPublisher.Content;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
@@ -141,7 +142,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         Message message = new Message(publish.exchange(), publish.routingKey(), header, body, isPersistent);
         body = EMPTY;
         releaseReservation();
-        return new Content(publish, message, isPlain);
+        return new Content(message, publish.isMandatory(), isPlain);
     }
 
     /** Keeps the properties of the last message when these are the same, as with most publishers. */
@@ -182,12 +183,4 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
                         ReplyCode.UNEXPECTED_FRAME, "expected content header for class 60, got " + got + " instead")
                 .at(BasicMethod.CLASS_ID, 40);
     }
-
-    /**
-     * A publish with its message.
-     *
-     * @param isPlain whether no property needs a check: there are no headers, expiration, user id or direct reply-to,
-     *     and the delivery mode is valid
-     */
-    record Content(BasicMethod.Publish method, Message message, boolean isPlain) {}
 }

@@ -1,13 +1,10 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.AmqpException;
-import io.leveret.node.amqp.wire.BasicMethod;
-import io.leveret.node.amqp.wire.DeliverTemplate;
-import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.message.PropertyIndex;
+import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.broker.vhost.ReplyConsumer;
 import io.leveret.node.runtime.SerialExecutor;
@@ -31,32 +28,31 @@ final class DirectReplies implements ReplyConsumer {
 
     private static final byte[] NAME = ReplyAddress.NAME.getBytes(StandardCharsets.US_ASCII);
 
-    private final BiConsumer<DeliverTemplate, Message> toClient;
+    private final BiConsumer<ChannelContext.DeliveryWriter, Message> toClient;
     private final ConnectionContext context;
 
     @Nullable
     private ReplyAddress address;
 
-    @Nullable
-    private DeliverTemplate template;
+    private ChannelContext.@Nullable DeliveryWriter writer;
 
     private String consumerTag = "";
 
     /** @param toClient delivers an answer to the consumer */
-    DirectReplies(BiConsumer<DeliverTemplate, Message> toClient, ConnectionContext context) {
+    DirectReplies(BiConsumer<ChannelContext.DeliveryWriter, Message> toClient, ConnectionContext context) {
         this.toClient = toClient;
         this.context = context;
     }
 
     /** Starts the consumer. @param tag chosen by the client, or generated */
-    void consume(BasicMethod.Consume method, String tag, int channelNumber) {
-        if (!method.isNoAck()) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "reply consumer cannot acknowledge");
+    void consume(boolean isNoAck, String tag, ChannelContext.DeliveryWriter toConsumer) {
+        if (!isNoAck) {
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "reply consumer cannot acknowledge");
         } else if (address != null) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "reply consumer already set");
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "reply consumer already set");
         }
         consumerTag = tag;
-        template = new DeliverTemplate(channelNumber, tag);
+        writer = toConsumer;
         address = context.vhost().replies().open(this);
     }
 
@@ -77,7 +73,7 @@ final class DirectReplies implements ReplyConsumer {
         }
         ReplyAddress own = address;
         if (own == null) {
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, "fast reply consumer does not exist");
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "fast reply consumer does not exist");
         }
         byte[] header =
                 properties.toBuilder().text(Property.REPLY_TO, own.name()).toBytes();
@@ -105,7 +101,7 @@ final class DirectReplies implements ReplyConsumer {
     @Override
     public void deliver(Message message) {
         if (address != null && context.out().pendingBytes() < PENDING_BYTES_MAX) {
-            toClient.accept(Objects.requireNonNull(template), message);
+            toClient.accept(Objects.requireNonNull(writer), message);
         }
     }
 

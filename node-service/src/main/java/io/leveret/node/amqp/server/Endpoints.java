@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 record Endpoints(
         InetSocketAddress remote,
         InetSocketAddress local,
-        @Nullable TlsSession tls) {
-    static Endpoints of(Channel socket) {
+        @Nullable TlsSession tls,
+        ClientProtocol.Names protocol) {
+    static Endpoints of(Channel socket, ClientProtocol.Names protocol) {
         return new Endpoints(
                 (InetSocketAddress) socket.remoteAddress(),
                 (InetSocketAddress) socket.localAddress(),
-                TlsSession.of(socket));
+                TlsSession.of(socket),
+                protocol);
     }
 
     /** {@code host:port -> host:port}, the client first: the connection's name in logs and listings. */

@@ -1,22 +1,16 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.model.VhostName;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ConnectionMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.Login;
-import io.leveret.node.broker.auth.LoginAttempts;
-import io.leveret.node.broker.auth.LoginsOverloadedException;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.SerialExecutor;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,19 +20,17 @@ import org.jspecify.annotations.Nullable;
  * looked up) → open-ok. An unexpected method, or limits above the offered ones, close the socket without an answer: a
  * client that does not follow the protocol would not understand it. Used on the connection's event loop.
  */
-final class Handshake {
-    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
+final class Handshake implements Entrance.Visitor {
 
     static final String OUT_OF_TURN = "did not complete the AMQP handshake";
 
     private static final String CLOSE_ON_FAILURE = "authentication_failure_close";
     private static final String EXTERNAL = "EXTERNAL";
     private static final int FRAME_BYTES_MIN = 4096;
-    private static final int SHOWN_LETTERS_MAX = 255;
 
     private final AmqpServerConfig config;
-    private final BrokerServices services;
-    private final ConnectionRegistry registry;
+    private final VirtualHosts vhosts;
+    private final Entrance entrance;
     private final Host host;
     private Step step = Step.START_OK;
     private String mechanism = "";
@@ -50,8 +42,6 @@ final class Handshake {
     @Nullable
     private Login login;
 
-    private Admission.@Nullable Permit permit;
-
     /** The connection as its handshake sees it. */
     interface Host {
         Endpoints endpoints();
@@ -60,9 +50,8 @@ final class Handshake {
 
         void send(Method method);
 
-        /** Continues the handshake on the event loop when the stage completes, unless the connection has ended. */
-        <T extends @Nullable Object> void await(
-                CompletionStage<T> stage, Consumer<T> then, Consumer<Throwable> onFailure);
+        /** False once the connection is open, or has ended. */
+        boolean isInHandshake();
 
         /** Closes the socket after a delay, without an answer. @param why what the client did, for the log */
         void drop(String why);
@@ -80,7 +69,7 @@ final class Handshake {
 
         void tuned(int frameBytesMax, int heartbeatSeconds);
 
-        void opened(Handshake handshake, Login login, VirtualHost vhost);
+        void opened(Login login, VirtualHost vhost);
     }
 
     private enum Step {
@@ -90,10 +79,10 @@ final class Handshake {
         WAITING
     }
 
-    Handshake(AmqpServerConfig config, BrokerServices services, ConnectionRegistry registry, Host host) {
+    Handshake(AmqpServerConfig config, ClientServer server, Host host) {
         this.config = config;
-        this.services = services;
-        this.registry = registry;
+        this.vhosts = server.services().vhosts();
+        this.entrance = new Entrance(server, host.endpoints(), host.executor(), this);
         this.host = host;
     }
 
@@ -105,7 +94,7 @@ final class Handshake {
         host.send(new ConnectionMethod.Start(
                 0,
                 9,
-                ServerProperties.of(config, services.vhosts().clusterName(config.clusterName())),
+                ServerProperties.of(config, vhosts.clusterName(config.clusterName())),
                 mechanisms.getBytes(StandardCharsets.US_ASCII),
                 "en_US".getBytes(StandardCharsets.US_ASCII)));
     }
@@ -138,47 +127,23 @@ final class Handshake {
         boolean isOffered = config.mechanisms().contains(mechanism);
         if (isOffered && mechanism.equals(EXTERNAL) && host.endpoints().tls() != null) {
             String user = certificateUser();
-            awaitLogin(user, services.authenticator().logInVerified(user, address()));
+            entrance.logIn(mechanism, user, null, found -> loggedIn(user, found));
         } else {
             Credentials credentials = isOffered ? Credentials.read(mechanism, startOk.response()) : null;
             if (credentials == null) {
-                services.authenticator().failedWithoutUser(LoginAttempts.AMQP, address());
+                entrance.failedWithoutUser();
                 host.refuseLogin(
                         "",
-                        "cannot log in by mechanism '" + shown(mechanism) + "', or its response is malformed",
+                        "cannot log in by mechanism '" + Entrance.shown(mechanism) + "', or its response is malformed",
                         null);
                 return;
             }
-            awaitLogin(
-                    credentials.user(),
-                    services.authenticator().logIn(credentials.user(), credentials.password(), address()));
-        }
-    }
-
-    private void awaitLogin(String user, CompletionStage<@Nullable Login> check) {
-        host.await(check, found -> loggedIn(user, found), this::notChecked);
-    }
-
-    private void notChecked(Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        String refusal = registry.refusal();
-        if (refusal != null) {
-            host.refuse(AmqpException.connection(ReplyCode.CONNECTION_FORCED, refusal));
-        } else if (cause instanceof LoginsOverloadedException) {
-            host.refuse(AmqpException.connection(ReplyCode.RESOURCE_ERROR, String.valueOf(cause.getMessage())));
-        } else {
-            host.refuse(Faults.translate(thrown));
+            String user = credentials.user();
+            entrance.logIn(mechanism, user, credentials.password(), found -> loggedIn(user, found));
         }
     }
 
     private void loggedIn(String user, @Nullable Login found) {
-        services.authenticator().attempts().count(LoginAttempts.AMQP, address(), user, found != null);
-        registry.events()
-                .loggedIn(
-                        host.endpoints(),
-                        mechanism,
-                        shown(user),
-                        found == null ? "user '" + shown(user) + "' - invalid credentials" : null);
         if (found != null) {
             login = found;
             step = Step.TUNE_OK;
@@ -186,7 +151,7 @@ final class Handshake {
                     new ConnectionMethod.Tune(config.channelMax(), config.frameBytesMax(), config.heartbeatSeconds()));
             return;
         }
-        String why = "failed to log in as user '" + shown(user) + "' by " + mechanism;
+        String why = "failed to log in as user '" + Entrance.shown(user) + "' by " + mechanism;
         host.refuseLogin(
                 user,
                 why,
@@ -196,16 +161,6 @@ final class Handshake {
                                 ReplyCode.ACCESS_REFUSED,
                                 "Login was refused using authentication mechanism " + mechanism
                                         + ". For details see the broker logfile."));
-    }
-
-    private InetAddress address() {
-        return host.endpoints().remote().getAddress();
-    }
-
-    /** Text from the client for the log: on one line, and cut when it is long. */
-    static String shown(String words) {
-        String start = words.length() > SHOWN_LETTERS_MAX ? words.substring(0, SHOWN_LETTERS_MAX) + "…" : words;
-        return CONTROL_CHARACTER.matcher(start).replaceAll(" ");
     }
 
     private void tune(ConnectionMethod.TuneOk tuneOk) {
@@ -225,59 +180,34 @@ final class Handshake {
 
     private void open(String name) {
         step = Step.WAITING;
-        String refusal = registry.refusal();
-        if (refusal != null) {
-            refuse(ReplyCode.CONNECTION_FORCED, refusal);
-        } else if (name.isEmpty()) {
-            refuse(ReplyCode.NOT_ALLOWED, "vhost  not found");
-        } else {
-            host.await(
-                    services.vhosts().lookUp(new VhostName(name)),
-                    vhost -> enter(name, vhost, false),
-                    thrown -> refuse(ReplyCode.INTERNAL_ERROR, "vhost " + name + " could not be looked up"));
-        }
+        Login who = Objects.requireNonNull(login, "opening without a login");
+        entrance.enter(who, name, clientProperties, vhost -> host.opened(who, vhost));
     }
 
-    /**
-     * @param isUpToDate whether this node has caught up with the cluster: a permission that it does not know was not
-     *     granted then
-     */
-    private void enter(String name, @Nullable VirtualHost vhost, boolean isUpToDate) {
-        Login who = login;
-        if (vhost == null || who == null) {
-            refuse(ReplyCode.NOT_ALLOWED, "vhost " + name + " not found");
-        } else if (!services.permissions().mayEnter(who.user(), vhost.name())) {
-            if (isUpToDate) {
-                refuse(ReplyCode.NOT_ALLOWED, "access to vhost '" + name + "' refused for user '" + who.user() + "'");
-            } else {
-                host.await(vhost.upToDate(), nothing -> enter(name, vhost, true), thrown -> enter(name, vhost, true));
-            }
-        } else {
-            Admission.Permit taken =
-                    registry.admission().connection(who.user(), vhost.name(), clientProperties, host.executor());
-            permit = taken;
-            host.await(
-                    taken.decision(),
-                    refusal -> {
-                        if (refusal == null) {
-                            host.opened(this, who, vhost);
-                        } else {
-                            refuse(ReplyCode.NOT_ALLOWED, refusal);
-                        }
-                    },
-                    thrown -> host.refuse(Faults.translate(thrown)));
-        }
+    Entrance entrance() {
+        return entrance;
     }
 
-    /** The connection ends, and no longer counts for limits. Any number of times. */
-    void leave() {
-        if (permit != null) {
-            permit.release();
-        }
+    @Override
+    public boolean isEntering() {
+        return host.isInHandshake();
     }
 
-    private void refuse(ReplyCode code, String reason) {
-        host.refuse(AmqpException.connection(code, reason).at(ConnectionMethod.CLASS_ID, 40));
+    @Override
+    public void refuse(Entrance.Refusal kind, String reason) {
+        ReplyCode code = switch (kind) {
+            case NODE_CLOSED -> ReplyCode.CONNECTION_FORCED;
+            case OVERLOADED -> ReplyCode.RESOURCE_ERROR;
+            case NOT_ALLOWED -> ReplyCode.NOT_ALLOWED;
+            case INTERNAL_ERROR -> ReplyCode.INTERNAL_ERROR;
+        };
+        AmqpException fault = AmqpException.connection(code, reason);
+        host.refuse(login == null ? fault : fault.at(ConnectionMethod.CLASS_ID, 40));
+    }
+
+    @Override
+    public void failed(Throwable thrown) {
+        host.refuse(Faults.translate(thrown));
     }
 
     /** Whether the client has announced this capability. */
@@ -296,23 +226,8 @@ final class Handshake {
         return "py-amqp".equals(clientProperties.get("product"));
     }
 
-    String mechanism() {
-        return mechanism;
-    }
-
-    Map<String, @Nullable Object> clientProperties() {
-        return clientProperties;
-    }
-
-    int channelMax() {
-        return channelMax;
-    }
-
-    int frameBytesMax() {
-        return frameBytesMax;
-    }
-
-    int heartbeatSeconds() {
-        return heartbeatSeconds;
+    ConnectionStatistics.Agreed agreed() {
+        return new ConnectionStatistics.Agreed(
+                mechanism, clientProperties, channelMax, frameBytesMax, heartbeatSeconds);
     }
 }

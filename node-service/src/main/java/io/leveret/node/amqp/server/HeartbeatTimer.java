@@ -10,20 +10,20 @@ import java.util.function.Supplier;
  */
 final class HeartbeatTimer {
     private final SerialExecutor executor;
-    private final Outbound out;
-    private final Supplier<Received> received;
+    private final Runnable send;
+    private final Supplier<Traffic> traffic;
     private final Runnable giveUp;
     private final Heartbeats heartbeats = new Heartbeats();
     private Cancellable next = () -> {};
 
-    /** The bytes received so far, and whether the socket is being read. */
-    record Received(long bytes, boolean isReading) {}
+    /** The traffic so far, and whether the socket is being read. */
+    public record Traffic(long sentFrames, long receivedBytes, boolean isReading) {}
 
     /** @param giveUp runs when the client has been silent for too long, after the timer has stopped */
-    HeartbeatTimer(SerialExecutor executor, Outbound out, Supplier<Received> received, Runnable giveUp) {
+    HeartbeatTimer(SerialExecutor executor, Runnable send, Supplier<Traffic> traffic, Runnable giveUp) {
         this.executor = executor;
-        this.out = out;
-        this.received = received;
+        this.send = send;
+        this.traffic = traffic;
         this.giveUp = giveUp;
     }
 
@@ -32,9 +32,9 @@ final class HeartbeatTimer {
     }
 
     private void tick(long halfNanos) {
-        Received now = received.get();
-        switch (heartbeats.tick(out.sentFrames(), now.bytes(), now.isReading())) {
-            case SEND -> out.heartbeat();
+        Traffic now = traffic.get();
+        switch (heartbeats.tick(now.sentFrames(), now.receivedBytes(), now.isReading())) {
+            case SEND -> send.run();
             case GIVE_UP -> {
                 giveUp.run();
                 return;

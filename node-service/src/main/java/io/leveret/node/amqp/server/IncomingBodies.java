@@ -1,11 +1,11 @@
 package io.leveret.node.amqp.server;
 
-import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The message bodies that one connection is receiving. A body that is not small needs memory of the {@link MessagePool}, and
@@ -140,7 +140,7 @@ final class IncomingBodies {
         private void giveUp() {
             if (share.withdraw()) {
                 endWait();
- refused();
+                refused();
             }
         }
 
@@ -157,7 +157,10 @@ final class IncomingBodies {
             usualBytes -= isUsual ? bytes : 0;
             if (isGranted) {
                 incomplete--;
- window.received(bytes); } else if (waiting == this && share.withdraw()) { endWait(); }
+                window.received(bytes);
+            } else if (waiting == this && share.withdraw()) {
+                endWait();
+            }
         }
     }
 }

@@ -1,56 +1,40 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.ConnectionMethod;
-import io.leveret.node.amqp.wire.Method;
+import io.leveret.model.VhostName;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks one connection during an alarm or a switchover. The connection stops after the method frame of its next publish, until the
- * last alarm is cleared. The client gets connection.blocked and connection.unblocked if it understands them. Used on the connection's
- * event loop.
+ * Blocks one connection during an alarm or a switchover. The connection stops at the start of its next publish, until the
+ * last alarm is cleared. Used on the connection's event loop.
  */
 final class PublisherBlock {
-    private final Supplier<@Nullable String> reason;
+    private final ConnectionRegistry registry;
+    private final VhostName vhost;
     private final ReadingGate reading;
-    private final Handshake client;
-    private final Consumer<Method> toClient;
+    private final Consumer<@Nullable String> toClient;
 
-    /** @param reason why publishers are blocked; null when they are not */
-    PublisherBlock(
-            Supplier<@Nullable String> reason, ReadingGate reading, Handshake client, Consumer<Method> toClient) {
-        this.reason = reason;
-        this.reading = reading;
-        this.client = client;
+    /** @param toClient gets the reason, and null at the end */
+    PublisherBlock(ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> toClient) {
+        this.registry = registry;
+        this.vhost = context.vhost().name();
+        this.reading = context.reading();
         this.toClient = toClient;
     }
 
     void publishing() {
-        String alarm = reason.get();
-        if (alarm != null && !reading.isBlocked()) {
-            reading.setBlocked(true);
-            if (isUnderstood()) {
-                toClient.accept(new ConnectionMethod.Blocked(alarm));
-            }
+        String reason = registry.blockedBy(vhost);
+        if (reason != null && !reading.isBlocked()) {
+            reading.block();
+            toClient.accept(reason);
         }
     }
 
-    /**
-     * An alarm is cleared, perhaps not the last one.
-     *
-     * @param isRunning false when the connection is closing: nothing is sent then
-     */
-    void cleared(boolean isRunning) {
-        if (reading.isBlocked() && reason.get() == null) {
-            reading.setBlocked(false);
-            if (isRunning && isUnderstood()) {
-                toClient.accept(new ConnectionMethod.Unblocked());
-            }
+    /** An alarm is cleared, perhaps not the last one. */
+    void cleared() {
+        if (reading.isBlocked() && registry.blockedBy(vhost) == null) {
+            toClient.accept(null);
+            reading.unblock();
         }
-    }
-
-    private boolean isUnderstood() {
-        return client.hasCapability("connection.blocked");
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the {@link PublishWindow} is full, until it is half empty;
  *   <li>an alarm blocks the connection;
- *   <li>the {@link CommandBacklog} of a channel is full, until it is empty;
+ *   <li>a channel has too many commands waiting, until it has none;
  *   <li>a body waits for memory ({@link IncomingBodies});
  *   <li>the client leaves too much unread ({@link UnreadWatch}).
  * </ul>
@@ -80,8 +80,10 @@ final class ReadingGate {
 
     /** A body begins (true) or ends to wait for memory. */
     void awaitMemory(boolean isWaiting) {
-        if (isBodyWaiting != isWaiting) { isBodyWaiting = isWaiting;
- update(); }
+        if (isBodyWaiting != isWaiting) {
+            isBodyWaiting = isWaiting;
+            update();
+        }
     }
 
     /** The client leaves too much unread (true), or no longer does. */
@@ -90,9 +92,20 @@ final class ReadingGate {
         update();
     }
 
-    void setBlocked(boolean blocked) {
-        isBlocked = blocked;
+    void block() {
+        isBlocked = true;
         update();
+    }
+
+    /** The connection gets what it had read before it was blocked. */
+    void unblock() {
+        isBlocked = false;
+        update();
+        socket.pipeline().fireUserEventTriggered(SocketHandler.UNBLOCKED);
+    }
+
+    PublishWindow window() {
+        return window;
     }
 
     void closing() {

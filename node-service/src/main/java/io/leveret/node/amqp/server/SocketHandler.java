@@ -1,8 +1,6 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.model.Causes;
-import io.leveret.node.amqp.wire.AmqpException;
-import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.runtime.ContainedExecutor;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.EventLoops;
@@ -16,6 +14,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,28 +22,26 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes the bytes of a socket to its connection, and keeps those of an incomplete frame until the rest arrives.
  *
- * <p>An unexpected exception closes this connection alone, with reply code 541: its queues get back what the client has
+ * <p>An unexpected exception closes this connection alone: its queues get back what the client has
  * not acknowledged. The node stops only if the end of a connection fails, because messages could stay with it for ever.
  */
 final class SocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(SocketHandler.class);
 
-    /** Makes the connection of a socket. */
-    interface Connections {
-        ConnectionHandler open(Channel socket, SerialExecutor executor);
-    }
+    /** The event that asks for the bytes that arrived while an alarm blocked the connection. */
+    static final Object UNBLOCKED = new Object();
 
-    private final Connections connections;
+    private final Function<SerialExecutor, ClientProtocol.Connection> connections;
     private final EventLoops loops;
     private final FaultHandler faults;
 
-    @Nullable
-    private ConnectionHandler connection;
+    private ClientProtocol.@Nullable Connection connection;
 
     @Nullable
     private ByteBuf rest;
 
-    SocketHandler(Connections connections, EventLoops loops, FaultHandler faults) {
+    SocketHandler(
+            Function<SerialExecutor, ClientProtocol.Connection> connections, EventLoops loops, FaultHandler faults) {
         this.connections = connections;
         this.loops = loops;
         this.faults = faults;
@@ -56,14 +53,14 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
             ctx.close(); // closed already
             return;
         }
-        connection = connections.open(
-                ctx.channel(), new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause)));
+        connection = connections.apply(
+                new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause)));
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf in = (ByteBuf) message;
-        ConnectionHandler open = connection;
+        ClientProtocol.Connection open = connection;
         if (open == null) {
             in.release();
             return;
@@ -83,14 +80,14 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ConnectionHandler.UNBLOCKED) {
+        if (event == UNBLOCKED) {
             channelRead(ctx, Unpooled.EMPTY_BUFFER);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        ConnectionHandler open = connection;
+        ClientProtocol.Connection open = connection;
         connection = null;
         if (rest != null) {
             rest.release();
@@ -110,11 +107,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof AmqpException fault && connection != null) {
-            connection.fail(fault);
-        } else if (cause instanceof IOException
-                || cause instanceof DecoderException
-                || DirectMemory.isExhausted(cause)) {
+        if (cause instanceof IOException || cause instanceof DecoderException || DirectMemory.isExhausted(cause)) {
             LOG.info("connection from {} ended: {}", ctx.channel().remoteAddress(), Causes.describe(cause));
             ctx.close();
         } else {
@@ -124,14 +117,14 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("IllegalCatch") // the end of a connection that failed must not fail unnoticed
     private void broken(Channel socket, Throwable cause) {
-        ConnectionHandler open = connection;
+        ClientProtocol.Connection open = connection;
         if (open == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {
             faults.fatal("failed to close a client connection", cause);
             return;
         }
         LOG.error("connection from {} is closed after an unexpected error", socket.remoteAddress(), cause);
         try {
-            open.fail(AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error, see the log of the node"));
+            open.broken();
         } catch (RuntimeException | Error e) {
             faults.fatal("failed to close a client connection", e);
         }

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * The settings of the AMQP listeners with TLS.
+ * The settings of a protocol's listeners with TLS.
  *
  * @param addresses where to listen; port 0 takes a free one
  * @param contexts returns the SSL context for a new connection, so that reloaded certificates are used from then on.

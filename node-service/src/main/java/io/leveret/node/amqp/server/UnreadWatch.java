@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <ul>
  *   <li>When much is unread, the node stops to read from the client. This bounds the answers to its requests, the
- *       confirms and the returned messages. Deliveries stop earlier ({@link Outbound#isWritable}).
+ *       confirms and the returned messages. Deliveries stop earlier ({@link SendBuffer#isWritable}).
  *   <li>A client that takes nothing for {@link #SILENT_SECONDS_MAX} is disconnected, as in RabbitMQ. Its queues get back
  *       what it has not acknowledged.
  * </ul>

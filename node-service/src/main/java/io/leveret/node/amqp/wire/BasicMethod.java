@@ -167,7 +167,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: publishes a message; its content follows. */
     record Publish(String exchange, String routingKey, boolean isMandatory, boolean isImmediate)
             implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 40;
+        public static final int ID = (CLASS_ID << 16) | 40;
 
         static Publish read(MethodReader in) {
             in.shortInt();

@@ -1,6 +1,5 @@
 package io.leveret.node.broker.move;
 
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.QueueName;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.move.MoveSource.Delivery;
@@ -8,6 +7,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.Confirms;
 import io.leveret.node.broker.vhost.PublishPath;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +39,11 @@ final class MessageMove {
 
     private static final String NO_MEMORY = "other moves, restores and replication links hold all memory for such jobs";
 
- private final QueueHandle source;
+    private final QueueHandle source;
     private final Sender sender;
     private final Confirms confirms;
     private final MessagePool.Share memory;
- private final MoveCounters tally;
+    private final MoveCounters tally;
     private final PublishPath path;
     private final Supplier<@Nullable String> refusal;
     private final SerialExecutor executor;
@@ -54,13 +54,15 @@ final class MessageMove {
     MessageMove(
             QueueHandle source,
             Destinations destinations,
-            Confirms confirms, MessagePool.Share memory, MoveCounters tally,
+            Confirms confirms,
+            MessagePool.Share memory,
+            MoveCounters tally,
             Supplier<@Nullable String> refusal) {
         this.source = source;
         this.sender = new Sender(destinations, confirms);
         this.confirms = confirms;
         this.memory = memory;
- this.tally = tally;
+        this.tally = tally;
         this.path = destinations.path();
         this.refusal = refusal;
         this.executor = confirms.executor();
@@ -96,8 +98,8 @@ final class MessageMove {
 
     private void next() {
         memory.releaseAll();
- String alarm = path.blockedBy();
- String blocked = alarm != null ? "publishers are blocked: " + alarm : taker.hasRoom() ? null : NO_MEMORY;
+        String alarm = path.blockedBy();
+        String blocked = alarm != null ? "publishers are blocked: " + alarm : taker.hasRoom() ? null : NO_MEMORY;
         String refused = refusal.get();
         tally.show(MoveView.RUNNING, blocked);
         if (tally.left() == 0) {
@@ -110,7 +112,7 @@ final class MessageMove {
             executor.schedule(this::next, ALARM_CHECK_NANOS);
         } else if (taker.isLeaderGone()) {
             taker = new MoveSource(source, executor, memory);
- tally.forgetKept();
+            tally.forgetKept();
             open();
         } else {
             after(taker.take(tally.left()), this::taken);
@@ -174,8 +176,8 @@ final class MessageMove {
 
     private void end(String state, @Nullable String reason) {
         confirms.close();
- memory.close();
- taker.close(() -> {
+        memory.close();
+        taker.close(() -> {
             tally.show(state, reason);
             LOG.info(
                     "move {} from queue {} has ended after {} messages: {}",

@@ -1,6 +1,5 @@
 package io.leveret.node.broker.move;
 
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.MoveRequest;
@@ -10,6 +9,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
@@ -29,11 +29,12 @@ public final class MessageMoves {
     private final Definitions definitions;
     private final NodeClock clock;
     private final VirtualHosts vhosts;
- private final MessagePool pool;
+    private final MessagePool pool;
     private final List<MessageMove> moves = new ArrayList<>();
 
-    public MessageMoves(NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts, MessagePool pool) {
- this.pool = pool;
+    public MessageMoves(
+            NodeName node, Definitions definitions, NodeClock clock, VirtualHosts vhosts, MessagePool pool) {
+        this.pool = pool;
         this.node = node;
         this.definitions = definitions;
         this.clock = clock;
@@ -69,7 +70,8 @@ public final class MessageMoves {
         MessageMove move = new MessageMove(
                 source,
                 new Destinations(vhost, source.name(), request, definitions, clock),
-                vhosts.confirms(loop, false), pool.share(MessagePool.Use.JOBS),
+                vhosts.confirms(loop, false),
+                pool.share(MessagePool.Use.JOBS),
                 new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
                 refusal);
         moves.add(move);

@@ -1,6 +1,5 @@
 package io.leveret.node.broker.move;
 
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.message.RunSetBuilder;
@@ -8,6 +7,7 @@ import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -37,19 +37,19 @@ final class MoveSource implements Subscriber {
 
     private final QueueHandle queue;
     private final SerialExecutor executor;
- private final MessagePool.Share memory;
+    private final MessagePool.Share memory;
     private final BitSet unacked = new BitSet();
     private final List<Delivery> round = new ArrayList<>();
     private CompletableFuture<Boolean> roundEnd = new CompletableFuture<>();
     private @Nullable Subscription subscription;
     /** Stands for the size of the next delivery, which the queue does not tell. */
- private int lastBytes = MessagePool.SMALL_BYTES + 1;
+    private int lastBytes = MessagePool.SMALL_BYTES + 1;
 
     private boolean isLeaderGone;
 
     /** @param memory takes each message of a round; its owner releases them */
- MoveSource(QueueHandle queue, SerialExecutor executor, MessagePool.Share memory) {
- this.memory = memory;
+    MoveSource(QueueHandle queue, SerialExecutor executor, MessagePool.Share memory) {
+        this.memory = memory;
         this.queue = queue;
         this.executor = executor;
     }
@@ -70,13 +70,13 @@ final class MoveSource implements Subscriber {
     }
 
     boolean hasRoom() {
- return memory.fits(lastBytes);
- }
+        return memory.fits(lastBytes);
+    }
 
- /** The next round, of so many messages at most. It is empty when no message is ready. */
+    /** The next round, of so many messages at most. It is empty when no message is ready. */
     CompletionStage<List<Delivery>> take(long wanted) {
         roundEnd = new CompletableFuture<>();
-        
+
         get(Math.min(wanted, ROUND_MESSAGES_MAX));
         return roundEnd.thenApply(ended -> {
             List<Delivery> taken = List.copyOf(round);
@@ -91,10 +91,7 @@ final class MoveSource implements Subscriber {
                         (left, fault) -> {
                             if (fault != null && !isLeaderGone) {
                                 roundEnd.completeExceptionally(fault);
-                            } else if (isLeaderGone
-                                    || left <= 0
-                                    || round.size() >= wanted
-                                    || !hasRoom()) {
+                            } else if (isLeaderGone || left <= 0 || round.size() >= wanted || !hasRoom()) {
                                 endRound();
                             } else if (!roundEnd.isDone()) {
                                 get(wanted);
@@ -148,7 +145,7 @@ final class MoveSource implements Subscriber {
         unacked.set(delivery.number);
         round.add(delivery);
         lastBytes = message.memoryBytes();
- memory.take(lastBytes);
+        memory.take(lastBytes);
     }
 
     @Override

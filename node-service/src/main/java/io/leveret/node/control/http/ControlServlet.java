@@ -1,7 +1,5 @@
 package io.leveret.node.control.http;
 
-import io.leveret.node.runtime.MessagePool;
-import java.util.function.Supplier;
 import io.leveret.model.UserName;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
@@ -9,6 +7,7 @@ import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +58,7 @@ public final class ControlServlet extends HttpServlet {
         response.setHeader(Receivers.HEADER, guard.receiver());
         response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
         try (MessagePool.Share share = memory.get().share(MessagePool.Use.REQUESTS)) {
- write(answered(request, new RequestMemory(share)), response);
+            write(answered(request, new RequestMemory(share)), response);
         }
     }
 
@@ -119,8 +119,7 @@ public final class ControlServlet extends HttpServlet {
     }
 
     /** Reads the body, for which the signature holds if it has this digest. */
-    private static byte[] body(HttpServletRequest request, String digest, RequestMemory share)
-            throws IOException {
+    private static byte[] body(HttpServletRequest request, String digest, RequestMemory share) throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
         if (length > BODY_BYTES_MAX) {
             throw new ControlRefusal(

@@ -1,9 +1,9 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.node.control.scope.ControlScope;
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.control.http.ControlRefusal;
+import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +23,7 @@ final class PartialBody {
     private @Nullable Owner owner;
     private ByteBuffer body = ByteBuffer.allocate(0);
     private MessagePool.@Nullable Share memory;
- private long parts;
+    private long parts;
 
     /** @return the whole body after its last part, else null */
     synchronized byte @Nullable [] add(Owner of, BackupMessage.Part part, byte[] bytes, ControlScope scope) {
@@ -46,7 +46,7 @@ final class PartialBody {
         byte[] whole = body.position(part.offset()).put(bytes).hasRemaining() ? null : body.array();
         if (whole == null) {
             SerialExecutor timers = scope.executor();
- timers.execute(() -> timers.schedule(() -> forget(added), KEPT_NANOS));
+            timers.execute(() -> timers.schedule(() -> forget(added), KEPT_NANOS));
         } else {
             forget(added);
         }
@@ -69,8 +69,10 @@ final class PartialBody {
     private synchronized void forget(long lastPart) {
         if (parts == lastPart) {
             owner = null;
- body = ByteBuffer.allocate(0);
- if (memory != null) { memory.close(); }
+            body = ByteBuffer.allocate(0);
+            if (memory != null) {
+                memory.close();
+            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.leveret.node.control.scope;
 
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.control.LeaderMoves;
@@ -18,6 +17,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.passive.ReplicationLinks;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.timeline.Timeline;
@@ -63,7 +63,8 @@ public record ControlScope(
         ListenerCertificates.Source certificates,
         String version,
         Randomness randomness,
-        MessagePool memory, SerialExecutor executor) {
+        MessagePool memory,
+        SerialExecutor executor) {
 
     /** The client connections of this node. */
     @FunctionalInterface

@@ -1,7 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.runtime.MessagePool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.NodeName;
@@ -33,6 +31,8 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.journal.JournalSettings;
 import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
@@ -93,7 +93,7 @@ final class ClusterBroker implements AutoCloseable {
 
     /** One of the two nodes. */
     final class Node {
-        final AmqpServer server;
+        final ClientServer server;
         final SharedMetadata.Node store;
         int port;
         private final LocalReplicas replicas;
@@ -120,14 +120,18 @@ final class ClusterBroker implements AutoCloseable {
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
             ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), randomness);
-            server = opened(new AmqpServer(
-                    AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "golden", "1", name + "/1"),
+            AmqpServerConfig amqp =
+                    AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "golden", "1", name + "/1");
+            server = opened(new ClientServer(
+                    amqp.limits(),
+                    amqp.ownerPrefix(),
                     new BrokerServices(
                             new VirtualHosts(new VhostServices(
                                     store, queues, loops.next(), randomness, TestPublishing.with(replies))),
                             new Authenticator(store, Runnable::run, Set.of(), clock::nanoTime),
                             new Permissions(store),
-                            UsageElsewhere.NOWHERE, null, new MessagePool(HeapShare.MESSAGES::bytes),
+                            UsageElsewhere.NOWHERE,
+                            new MessagePool(HeapShare.MESSAGES::bytes),
                             () -> false),
                     loops,
                     clock,
@@ -138,6 +142,7 @@ final class ClusterBroker implements AutoCloseable {
         private void start() throws Exception {
             replicas.sortOut(StoredMetadata.NONE, false, setAside);
             replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
+
             port = server.start();
         }
     }

@@ -1,7 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.runtime.MessagePool;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -19,6 +17,8 @@ import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
@@ -42,14 +42,14 @@ final class MemoryBroker implements AutoCloseable {
     final InMemoryDefinitions definitions = new InMemoryDefinitions();
     final Map<QueueName, MemoryQueue> queues = new ConcurrentHashMap<>();
     final RecordedFaults faults = new RecordedFaults();
- final MessagePool memory = new MessagePool(HeapShare.MESSAGES::bytes);
+    final MessagePool memory = new MessagePool(HeapShare.MESSAGES::bytes);
     /** While true, the disk cannot keep up with the publishers. */
     volatile boolean isCongested;
     /** Each is thrown once, when a connection asks whether the disk keeps up: after a publish. */
     final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
     final Authenticator authenticator;
-    final AmqpServer server;
+    final ClientServer server;
     final int port;
     final ExecutorService hashing = Executors.newSingleThreadExecutor();
     private final EventLoops loops;
@@ -69,21 +69,22 @@ final class MemoryBroker implements AutoCloseable {
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(
                 definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
         authenticator = new Authenticator(definitions, hashing, Set.of(), System::nanoTime);
-        server = new AmqpServer(
-                settings.apply(AmqpServerConfig.of(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                        "golden",
-                        "1",
-                        "rabbit1@localhost/1")),
+        AmqpServerConfig amqp = settings.apply(AmqpServerConfig.of(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), "golden", "1", "rabbit1@localhost/1"));
+        server = new ClientServer(
+                amqp.limits(),
+                amqp.ownerPrefix(),
                 new BrokerServices(
                         vhosts,
                         authenticator,
                         new Permissions(definitions),
                         UsageElsewhere.NOWHERE,
-                        null, memory, this::askDisk),
+                        memory,
+                        this::askDisk),
                 loops,
                 new SystemClock(),
                 faults);
+        server.serve(new AmqpProtocol(amqp, null));
         this.port = server.start();
     }
 

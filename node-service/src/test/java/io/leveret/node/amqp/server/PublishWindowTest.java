@@ -1,8 +1,8 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.runtime.MessagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,12 +45,17 @@ class PublishWindowTest {
     @Test
     void theSizeOfAllTransactionsOfANodeIsBounded() {
         List<PublishWindow> windows = new ArrayList<>();
-        for (int i = 0; i < 8; i++) { PublishWindow window = window(); windows.add(window); assertThat(window.hold(HELD_MAX / 8)).isNull();
+        for (int i = 0; i < 8; i++) {
+            PublishWindow window = window();
+            windows.add(window);
+            assertThat(window.hold(HELD_MAX / 8)).isNull();
         }
         assertThat(window().hold(1)).isEqualTo("the transactions of this node hold more than " + HELD_MAX + " bytes");
         windows.get(3).release(HELD_MAX / 8);
         assertThat(window().hold(1)).isNull();
-        assertThat(window().hold(HELD_MAX / 8)).as("a refused message does not count").isNotNull();
+        assertThat(window().hold(HELD_MAX / 8))
+                .as("a refused message does not count")
+                .isNotNull();
     }
 
     @Test
@@ -85,7 +90,8 @@ class PublishWindowTest {
         for (long number = 1; number <= 10; number++) {
             confirms.answered(number, true);
         }
-        assertThat(pool.arePublishesOver()).isFalse(); assertThat(pool.bytes()).isZero();
+        assertThat(pool.arePublishesOver()).isFalse();
+        assertThat(pool.bytes()).isZero();
     }
 
     @Test
@@ -108,7 +114,8 @@ class PublishWindowTest {
             }
         }
         for (int i = 0; i < own.length; i++) {
-            windows.get(i).removeAbandoned((int) own[i]); }
- assertThat(pool.bytes()).isZero();
+            windows.get(i).removeAbandoned((int) own[i]);
+        }
+        assertThat(pool.bytes()).isZero();
     }
 }

@@ -1,10 +1,10 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.runtime.MessagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.node.runtime.HeapShare;
+import io.leveret.node.runtime.MessagePool;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +14,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class PublisherConfirmsTest {
-    private final PublishWindow window =
-            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false);
+    private final PublishWindow window = new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false);
     private final PublisherConfirms confirms = new PublisherConfirms(window);
 
     @Test

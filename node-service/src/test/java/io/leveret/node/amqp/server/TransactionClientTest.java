@@ -233,9 +233,7 @@ class TransactionClientTest {
         publish("2");
         publish("3");
         other.basicPublish("", "stuck", null, new byte[100_000]);
-        Awaitility.await()
-                .untilAsserted(() ->
-                        assertThat(broker.memory.bytes()).isPositive());
+        Awaitility.await().untilAsserted(() -> assertThat(broker.memory.bytes()).isPositive());
         broker.isCongested = true;
         channel.txCommit();
         broker.isCongested = false;

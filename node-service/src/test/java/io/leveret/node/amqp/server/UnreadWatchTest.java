@@ -1,10 +1,10 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.runtime.HeapShare;
-import io.leveret.node.runtime.MessagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.ManualExecutor;
+import io.leveret.node.runtime.MessagePool;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 class UnreadWatchTest {
     private final ManualExecutor loop = new ManualExecutor();
     private final ReadingGate reading = new ReadingGate(
-            new EmbeddedChannel(),
-            new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false));
+            new EmbeddedChannel(), new PublishWindow(new MessagePool(HeapShare.MESSAGES::bytes), () -> false));
     private final AtomicInteger givenUp = new AtomicInteger();
     private long sent;
     private long taken;

@@ -18,15 +18,16 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The AMQP listeners of a node, without and with TLS. */
-public final class AmqpServer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(AmqpServer.class);
+/** The listeners of all protocols of a node, without and with TLS, and what their connections share. */
+public final class ClientServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
     private static final int BACKLOG = 1024;
     /**
      * A read is large enough for many messages. Each socket is read once in a batch, and a consumer may be sent more than
@@ -38,7 +39,8 @@ public final class AmqpServer implements AutoCloseable {
     /** A TLS handshake that takes longer is given up. */
     private static final int TLS_HANDSHAKE_SECONDS_MAX = 5;
 
-    private final AmqpServerConfig config;
+    private final ServerLimits limits;
+    private final String ownerPrefix;
     private final BrokerServices services;
     private final EventLoops loops;
     private final NodeClock clock;
@@ -47,26 +49,51 @@ public final class AmqpServer implements AutoCloseable {
 
     private final Admission admission;
     private final AcceptLimit limit = AcceptLimit.ofProcess();
+    private final List<ClientProtocol> protocols = new ArrayList<>();
     private final List<Channel> listeners = new ArrayList<>();
     private int tlsPort;
     private volatile boolean isSuspended;
 
-    public AmqpServer(
-            AmqpServerConfig config, BrokerServices services, EventLoops loops, NodeClock clock, FaultHandler faults) {
-        this.config = config;
+    /** @param ownerPrefix of the ids of connections; it differs for each start of each node, so that they are unique */
+    public ClientServer(
+            ServerLimits limits,
+            String ownerPrefix,
+            BrokerServices services,
+            EventLoops loops,
+            NodeClock clock,
+            FaultHandler faults) {
+        this.limits = limits;
+        this.ownerPrefix = ownerPrefix;
         this.services = services;
         this.loops = loops;
         this.clock = clock;
         this.faults = faults;
-        this.admission = new Admission(
-                config.limits(),
-                services.permissions(),
-                services.usage(),
-                config.ownerPrefix().hashCode());
+        this.admission = new Admission(limits, services.permissions(), services.usage(), ownerPrefix.hashCode());
         this.registry = new ConnectionRegistry(admission);
-}
+    }
 
-/** The estimated heap of all connections, channels and consumers. Any thread. */
+    /** Adds a protocol, before {@link #start}. */
+    public synchronized void serve(ClientProtocol protocol) {
+        protocols.add(protocol);
+    }
+
+    public BrokerServices services() {
+        return services;
+    }
+
+    public NodeClock clock() {
+        return clock;
+    }
+
+    ServerLimits limits() {
+        return limits;
+    }
+
+    String nextOwner() {
+        return ownerPrefix + "/" + registry.nextSerial();
+    }
+
+    /** The estimated heap of all connections, channels and consumers. Any thread. */
     public long clientBytes() {
         return admission.heapBytes();
     }
@@ -88,18 +115,13 @@ public final class AmqpServer implements AutoCloseable {
      */
     public synchronized int start() {
         int port = 0;
-        for (InetSocketAddress address : config.addresses()) {
-            port = listen(address, this::initPipeline);
-            LOG.info("listening for AMQP on port {}", port);
-        }
-        TlsConfig tls = config.tls();
-        if (tls != null) {
-            for (InetSocketAddress address : tls.addresses()) {
-                tlsPort = listen(address, socket -> {
-                    socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsGreeting());
-                    initPipeline(socket);
-                });
-                LOG.info("listening for AMQP with TLS on port {}", tlsPort);
+        for (ClientProtocol protocol : protocols) {
+            for (InetSocketAddress address : protocol.addresses()) {
+                port = listen(protocol, address, null);
+            }
+            TlsConfig tls = protocol.tls();
+            if (tls != null) {
+                tls.addresses().forEach(address -> tlsPort = listen(protocol, address, tls));
             }
         }
         return port;
@@ -114,7 +136,9 @@ public final class AmqpServer implements AutoCloseable {
         if (isWanted && !listeners.isEmpty()) {
             closeListeners();
             isSuspended = true;
-            LOG.warn("AMQP listeners are suspended: run resume_listeners to accept connections again");
+            LOG.warn(
+                    "{} listeners are suspended: run resume_listeners to accept connections again",
+                    protocols.stream().map(each -> each.names().inLogs()).collect(Collectors.joining(" and ")));
         } else if (!isWanted && isSuspended) {
             start();
             isSuspended = false;
@@ -131,7 +155,7 @@ public final class AmqpServer implements AutoCloseable {
         return tlsPort;
     }
 
-    private int listen(InetSocketAddress address, Consumer<Channel> pipeline) {
+    private int listen(ClientProtocol protocol, InetSocketAddress address, @Nullable TlsConfig tls) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops.group())
                 .channel(EventLoops.serverChannelType())
@@ -144,18 +168,25 @@ public final class AmqpServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel socket) {
                         limit.accepted(socket);
-                        pipeline.accept(socket);
+                        if (tls != null) {
+                            socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsGreeting());
+                        }
+                        socket.pipeline()
+                                .addLast(new SocketHandler(
+                                        executor -> protocol.open(socket, executor, ClientServer.this), loops, faults));
                     }
                 });
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
         if (!binding.isSuccess()) {
             closeListeners();
-            throw new ListenException("AMQP", address, binding.cause());
+            throw new ListenException(protocol.names().inLogs(), address, binding.cause());
         }
         Channel bound = binding.channel();
         listeners.add(bound);
         limit.add(bound);
-        return ((InetSocketAddress) bound.localAddress()).getPort();
+        int port = ((InetSocketAddress) bound.localAddress()).getPort();
+        LOG.info("listening for {}{} on port {}", protocol.names().inLogs(), tls == null ? "" : " with TLS", port);
+        return port;
     }
 
     private static SslHandler tlsHandler(TlsConfig tls) {
@@ -171,16 +202,6 @@ public final class AmqpServer implements AutoCloseable {
         SslHandler handler = new SslHandler(engine, tls.handshakes());
         handler.setHandshakeTimeout(TLS_HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
         return handler;
-    }
-
-    /** Adds the handler of AMQP to a client's socket, after those of TLS if there are any. */
-    private void initPipeline(Channel socket) {
-        socket.pipeline()
-                .addLast(new SocketHandler(
-                        (client, executor) ->
-                                new ConnectionHandler(client, config, services, registry, executor, clock),
-                        loops,
-                        faults));
     }
 
     /** Stops listening. Open connections stay; {@link ConnectionRegistry#closeAll} closes them. */

@@ -1,10 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.wire.DeliverTemplate;
-import io.leveret.node.amqp.wire.FrameEncoder;
-import io.leveret.node.amqp.wire.Method;
-import io.leveret.node.broker.message.CopyHeaders;
-import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
@@ -15,7 +10,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and sends the frames of one connection. Used on the connection's event loop.
+ * Sends the frames of one connection. Used on the connection's event loop.
  *
  * <p>Frames are encoded into buffers. These go to the socket at the end of the batch, so that all frames of a
  * batch need one system call. A large body is encoded piece by piece, as the socket accepts it; later frames wait
@@ -26,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * UnreadWatch} stops the requests. While {@link DirectMemory} is scarce, the mark is much lower: thousands of clients
  * that do not read must leave memory for the others.
  */
-final class Outbound implements UnreadWatch.Sending {
+final class SendBuffer implements UnreadWatch.Sending {
     /** Large enough for one system call to be cheap per message, small enough to stay in the cache. */
     private static final int BUFFER_BYTES_MAX = 256 << 10;
 
@@ -38,7 +33,7 @@ final class Outbound implements UnreadWatch.Sending {
     private static final WriteBufferWaterMark SCARCE_MARKS =
             new WriteBufferWaterMark(BUFFER_BYTES_SCARCE / 2, BUFFER_BYTES_SCARCE);
     /** A body of this size or more is encoded as the socket accepts it. */
-    private static final int LARGE_BODY_BYTES = 512 << 10;
+    static final int LARGE_BODY_BYTES = 512 << 10;
     /** A fast socket must not occupy the event loop for longer. */
     private static final int PUMPS_PER_TURN_MAX = 8;
 
@@ -52,8 +47,6 @@ final class Outbound implements UnreadWatch.Sending {
     /** A large body that is being sent, then the frames that wait behind it. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    private int payloadBytesMax = FrameEncoder.payloadBytesMax(4096);
-
     @Nullable
     private ByteBuf buffer;
 
@@ -65,7 +58,12 @@ final class Outbound implements UnreadWatch.Sending {
     private volatile boolean isWaiting;
     private long waitingBytes;
     private long sentBytes;
-    private long sentFrames;
+
+    /** Encodes a large body. */
+    public interface BodyEncoder {
+        /** Writes one piece, which begins at this offset of the body. @return where the next begins */
+        int write(ByteBuf into, int at);
+    }
 
     /** Encoded frames, or the rest of a body that is not encoded yet. */
     private sealed interface Waiting permits Encoded, LargeBody {}
@@ -73,14 +71,14 @@ final class Outbound implements UnreadWatch.Sending {
     private record Encoded(ByteBuf bytes) implements Waiting {}
 
     private static final class LargeBody implements Waiting {
-        private final int channel;
-        private final byte[] body;
+        private final int bytes;
+        private final BodyEncoder encoder;
         private int counted;
         private int at;
 
-        LargeBody(int channel, byte[] body, int counted) {
-            this.channel = channel;
-            this.body = body;
+        LargeBody(int bytes, BodyEncoder encoder, int counted) {
+            this.bytes = bytes;
+            this.encoder = encoder;
             this.counted = counted;
         }
     }
@@ -90,7 +88,7 @@ final class Outbound implements UnreadWatch.Sending {
      * @param whenWritable runs on the loop when queues may deliver more after {@link #isWritable} was false
      * @param giveUp runs on the loop when the client has read nothing for too long
      */
-    Outbound(Channel socket, SerialExecutor executor, ReadingGate reading, Runnable whenWritable, Runnable giveUp) {
+    SendBuffer(Channel socket, SerialExecutor executor, ReadingGate reading, Runnable whenWritable, Runnable giveUp) {
         this.socket = socket;
         this.executor = executor;
         this.whenWritable = whenWritable;
@@ -105,70 +103,20 @@ final class Outbound implements UnreadWatch.Sending {
         return unread.isMuch();
     }
 
-    void setFrameBytesMax(int frameBytesMax) {
-        payloadBytesMax = FrameEncoder.payloadBytesMax(frameBytesMax);
-    }
-
     /** Whether queues may deliver more. Any thread; the answer may be outdated at once. */
     boolean isWritable() {
         return !isFull && !isWaiting && socket.isWritable();
     }
 
-    void method(int channel, Method method) {
-        FrameEncoder.writeMethod(open(), channel, method);
-        sentFrames++;
-        written();
-    }
-
-    void heartbeat() {
-        FrameEncoder.writeHeartbeat(open());
-        sentFrames++;
-        written();
-    }
-
-    /** A method with a message. */
-    void content(int channel, Method method, Message message) {
-        FrameEncoder.writeMethod(open(), channel, method);
-        sentFrames++;
-        content(channel, message);
-    }
-
-    void deliver(DeliverTemplate template, int channel, long deliveryTag, boolean isRedelivered, Message message) {
-        ByteBuf current = buffer;
-        if (current != null && current.writableBytes() < message.memoryBytes()) {
-            cut(); // a buffer that grows is copied
-        }
-        template.write(open(), deliveryTag, isRedelivered, message);
-        sentFrames++;
-        content(channel, message);
-    }
-
-    private void content(int channel, Message message) {
-        FrameEncoder.writeHeader(open(), channel, CopyHeaders.shown(message));
-        sentFrames++;
-        byte[] body = message.body();
-        if (body.length >= LARGE_BODY_BYTES) {
-            cut();
-            // The first large body is being sent already, so only the bodies behind it count as unread.
-            LargeBody large = new LargeBody(channel, body, waiting.isEmpty() ? 0 : body.length);
-            waitingBytes += large.counted;
-            waiting.add(large);
-            isWaiting = true;
-            unread.look();
-        } else {
-            for (int at = 0; at < body.length; at += payloadBytesMax) {
-                FrameEncoder.writeBody(open(), channel, body, at, Math.min(payloadBytesMax, body.length - at));
-                sentFrames++;
-                written();
-            }
-        }
-        written();
-    }
-
-    /** Sends bytes that are not a frame: the protocol header. */
-    void raw(byte[] bytes) {
-        open().writeBytes(bytes);
-        written();
+    /** Sends a large body as the socket accepts it. {@link #written} must follow. */
+    void stream(int bodyBytes, BodyEncoder encoder) {
+        cut();
+        // The first large body is being sent already, so only the bodies behind it count as unread.
+        LargeBody large = new LargeBody(bodyBytes, encoder, waiting.isEmpty() ? 0 : bodyBytes);
+        waitingBytes += large.counted;
+        waiting.add(large);
+        isWaiting = true;
+        unread.look();
     }
 
     /** Sends the buffer, then closes the socket. Frames that wait behind a large body are dropped. */
@@ -210,17 +158,23 @@ final class Outbound implements UnreadWatch.Sending {
         return pending == null ? sentBytes : sentBytes - pending.totalPendingWriteBytes() + pending.currentProgress();
     }
 
-    long sentFrames() {
-        return sentFrames;
-    }
-
     @Override
     public long pendingBytes() {
         var pending = socket.unsafe().outboundBuffer();
         return unflushed + waitingBytes + (pending == null ? 0 : pending.totalPendingWriteBytes());
     }
 
-    private ByteBuf open() {
+    /** As {@link #open()}, for about so many bytes. */
+    ByteBuf open(int bytes) {
+        ByteBuf current = buffer;
+        if (current != null && current.writableBytes() < bytes) {
+            cut(); // a buffer that grows is copied
+        }
+        return open();
+    }
+
+    /** The buffer for the next frame. {@link #written} must follow. */
+    ByteBuf open() {
         ByteBuf current = buffer;
         if (current == null) {
             current = allocate(nextCapacity);
@@ -251,7 +205,7 @@ final class Outbound implements UnreadWatch.Sending {
         }
     }
 
-    private void written() {
+    void written() {
         if (buffer != null && buffer.readableBytes() >= bufferBytesMax) {
             cut();
         }
@@ -297,7 +251,7 @@ final class Outbound implements UnreadWatch.Sending {
                 waitingBytes -= large.counted;
                 large.counted = 0;
                 write(nextFrames(large));
-                if (large.at == large.body.length) {
+                if (large.at == large.bytes) {
                     waiting.remove();
                 }
             } else if (waiting.remove() instanceof Encoded encoded) {
@@ -310,11 +264,8 @@ final class Outbound implements UnreadWatch.Sending {
 
     private ByteBuf nextFrames(LargeBody large) {
         ByteBuf frames = allocate(bufferBytesMax);
-        while (large.at < large.body.length && frames.readableBytes() < bufferBytesMax / 2) {
-            int length = Math.min(payloadBytesMax, large.body.length - large.at);
-            FrameEncoder.writeBody(frames, large.channel, large.body, large.at, length);
-            large.at += length;
-            sentFrames++;
+        while (large.at < large.bytes && frames.readableBytes() < bufferBytesMax / 2) {
+            large.at = large.encoder.write(frames, large.at);
         }
         return frames;
     }

@@ -1,0 +1,25 @@
+package io.leveret.node.amqp.server;
+
+import io.leveret.node.amqp.wire.AmqpException;
+
+/** A connection as its channels see it, beyond its {@link ConnectionContext}. Used on its event loop. */
+interface AmqpConnection {
+    FrameOutput frames();
+
+    IncomingBodies bodies();
+
+    /** What the client has said about itself. */
+    Handshake handshake();
+
+    /** Closes the connection because of an error on a channel. */
+    void fail(AmqpException fault);
+
+    /** Whether the socket is closed. The exclusive queues are being deleted then. Any thread. */
+    boolean isGone();
+
+    /** The client is the replication link of another cluster. @return what answers it */
+    ReplicationRequests replicates();
+
+    /** A channel has ended: its number is free. */
+    void released(int channel);
+}

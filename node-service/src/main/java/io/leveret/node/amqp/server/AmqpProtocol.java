@@ -1,0 +1,33 @@
+package io.leveret.node.amqp.server;
+
+import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.runtime.SerialExecutor;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** AMQP 0-9-1 for clients, and for the replication links of other clusters. */
+public record AmqpProtocol(AmqpServerConfig config, ReplicationRequests replication) implements ClientProtocol {
+    static final Names NAMES = new Names("AMQP", "{0,9,1}", LoginAttempts.AMQP);
+
+    @Override
+    public Names names() {
+        return NAMES;
+    }
+
+    @Override
+    public List<InetSocketAddress> addresses() {
+        return config.addresses();
+    }
+
+    @Override
+    public @Nullable TlsConfig tls() {
+        return config.tls();
+    }
+
+    @Override
+    public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
+        return new ConnectionHandler(socket, config, replication, server, executor);
+    }
+}
