@@ -39,7 +39,14 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> CONFINED = Map.ofEntries(
             entry(
                     "io.netty..",
-                    Set.of("runtime", "amqp.wire", "amqp.client", "amqp.server", "cluster.peer", "control.http")),
+                    Set.of(
+                            "runtime",
+                            "amqp.wire",
+                            "amqp.client",
+                            "amqp.server",
+                            "clients",
+                            "cluster.peer",
+                            "control.http")),
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.raft")),
             entry("io.prometheus..", Set.of("prometheus")),

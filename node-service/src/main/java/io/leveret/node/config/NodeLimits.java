@@ -2,8 +2,8 @@ package io.leveret.node.config;
 
 import io.leveret.model.ByteSize;
 import io.leveret.model.Values;
-import io.leveret.node.amqp.server.ConsumerLimits;
-import io.leveret.node.amqp.server.ServerLimits;
+import io.leveret.node.clients.ConsumerLimits;
+import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.ResourceWatch;

@@ -2,7 +2,7 @@ package io.leveret.node.config;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.node.amqp.server.AmqpServerConfig;
-import io.leveret.node.amqp.server.TlsConfig;
+import io.leveret.node.clients.TlsConfig;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.membership.Member;

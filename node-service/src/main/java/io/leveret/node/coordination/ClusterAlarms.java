@@ -2,8 +2,8 @@ package io.leveret.node.coordination;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.timeline.ClusterEvent;
-import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.event.BrokerEvents;
+import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.peer.PeerClass;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;

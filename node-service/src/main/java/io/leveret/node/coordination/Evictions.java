@@ -2,10 +2,10 @@ package io.leveret.node.coordination;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
-import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;

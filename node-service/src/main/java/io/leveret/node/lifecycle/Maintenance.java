@@ -1,7 +1,7 @@
 package io.leveret.node.lifecycle;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.amqp.server.ConnectionRegistry;
+import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;

@@ -8,7 +8,7 @@ import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MessageStats.Count;
 import io.leveret.model.view.MessageStats.Counter;
 import io.leveret.model.view.QueueTraffic;
-import io.leveret.node.amqp.server.ChannelStatistics;
+import io.leveret.node.clients.ChannelStatistics;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

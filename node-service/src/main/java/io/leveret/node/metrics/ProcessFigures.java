@@ -9,7 +9,7 @@ import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeFigures.Application;
 import io.leveret.model.view.Rate;
 import io.leveret.model.view.Window;
-import io.leveret.node.amqp.server.AcceptLimit;
+import io.leveret.node.clients.AcceptLimit;
 import io.leveret.node.journal.JournalStatistics;
 import io.leveret.node.runtime.NodeClock;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.leveret.node.prometheus;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;

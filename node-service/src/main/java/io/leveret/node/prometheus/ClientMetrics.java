@@ -1,11 +1,11 @@
 package io.leveret.node.prometheus;
 
 import com.rabbitmq.client.AMQP;
-import io.leveret.node.amqp.server.ChannelStatistics;
-import io.leveret.node.amqp.server.ClientTotals;
-import io.leveret.node.amqp.server.ClientTotals.Total;
-import io.leveret.node.amqp.server.ConnectionStatistics;
 import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientTotals;
+import io.leveret.node.clients.ClientTotals.Total;
+import io.leveret.node.clients.ConnectionStatistics;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.function.Function;

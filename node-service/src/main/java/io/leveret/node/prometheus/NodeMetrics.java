@@ -2,10 +2,10 @@ package io.leveret.node.prometheus;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.leveret.model.RabbitMq;
-import io.leveret.node.amqp.server.AcceptLimit;
-import io.leveret.node.amqp.server.ConnectionRegistry;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.clients.AcceptLimit;
+import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.JournalStatistics;

@@ -1,8 +1,8 @@
 package io.leveret.node.prometheus;
 
-import io.leveret.node.amqp.server.ClientTotals;
-import io.leveret.node.amqp.server.ClientTotals.Total;
 import io.leveret.node.broker.queue.QueueEvent.Reason;
+import io.leveret.node.clients.ClientTotals;
+import io.leveret.node.clients.ClientTotals.Total;
 import io.leveret.node.cluster.replication.LeaderTotals;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;

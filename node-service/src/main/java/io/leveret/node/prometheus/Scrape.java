@@ -1,8 +1,8 @@
 package io.leveret.node.prometheus;
 
 import io.leveret.model.QueueName;
-import io.leveret.node.amqp.server.ChannelStatistics;
-import io.leveret.node.amqp.server.ConnectionStatistics;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;

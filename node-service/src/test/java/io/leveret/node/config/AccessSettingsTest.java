@@ -3,8 +3,8 @@ package io.leveret.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.leveret.node.amqp.server.TlsConfig.ClientCertificates;
-import io.leveret.node.amqp.server.TlsConfig.LoginFrom;
+import io.leveret.node.clients.TlsConfig.ClientCertificates;
+import io.leveret.node.clients.TlsConfig.LoginFrom;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;

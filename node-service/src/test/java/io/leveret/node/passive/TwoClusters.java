@@ -10,7 +10,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.ControlFixture;
-import io.leveret.node.amqp.server.ConnectionStatistics;
+import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import java.nio.file.Path;

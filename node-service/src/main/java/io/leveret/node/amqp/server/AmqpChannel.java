@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.server.ChannelPublisher.Content;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
@@ -13,6 +12,12 @@ import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.clients.ChannelPublisher;
+import io.leveret.node.clients.ChannelPublisher.Content;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.ConnectionRegistry;
+import io.leveret.node.clients.OpenChannel;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionException;

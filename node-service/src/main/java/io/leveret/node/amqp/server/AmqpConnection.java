@@ -1,6 +1,7 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.node.amqp.wire.AmqpException;
+import io.leveret.node.clients.IncomingBodies;
 
 /** A connection as its channels see it, beyond its {@link ConnectionContext}. Used on its event loop. */
 interface AmqpConnection {

@@ -1,6 +1,9 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.TlsConfig;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -9,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** AMQP 0-9-1 for clients, and for the replication links of other clusters. */
 public record AmqpProtocol(AmqpServerConfig config, ReplicationRequests replication) implements ClientProtocol {
-    static final Names NAMES = new Names("AMQP", "{0,9,1}", LoginAttempts.AMQP);
+    private static final Names NAMES = new Names("AMQP", "{0,9,1}", LoginAttempts.AMQP);
 
     @Override
     public Names names() {
@@ -28,6 +31,6 @@ public record AmqpProtocol(AmqpServerConfig config, ReplicationRequests replicat
 
     @Override
     public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
-        return new ConnectionHandler(socket, config, replication, server, executor);
+        return new ConnectionHandler(socket, NAMES, config, replication, server, executor);
     }
 }

@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.clients.TlsConfig;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;

@@ -14,6 +14,9 @@ import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.amqp.wire.TxMethod;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.clients.ChannelConsumers;
+import io.leveret.node.clients.ChannelPublisher;
+import io.leveret.node.clients.ChannelTransaction;
 
 /**
  * Hands each method of an open channel to the part that runs it.

@@ -3,6 +3,7 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
+import io.leveret.node.clients.ConnectionContext;
 import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 

@@ -11,6 +11,10 @@ import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.vhost.DeclaredQueue;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.ReplyAddress;
+import io.leveret.node.clients.ChannelPublisher;
+import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.DirectReplies;
+import io.leveret.node.clients.OpenChannel;
 import java.util.concurrent.CompletionStage;
 
 /**

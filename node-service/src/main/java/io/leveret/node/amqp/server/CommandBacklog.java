@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.clients.ReadingGate;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

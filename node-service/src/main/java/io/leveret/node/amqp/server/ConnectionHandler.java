@@ -11,6 +11,24 @@ import io.leveret.node.amqp.wire.ProtocolHeader;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.clients.BrokerServices;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.ConnectionContext;
+import io.leveret.node.clients.ConnectionRegistry;
+import io.leveret.node.clients.ConnectionStatistics;
+import io.leveret.node.clients.Endpoints;
+import io.leveret.node.clients.Entrance;
+import io.leveret.node.clients.HeartbeatTimer;
+import io.leveret.node.clients.HeldAnswer;
+import io.leveret.node.clients.IncomingBodies;
+import io.leveret.node.clients.OpenConnection;
+import io.leveret.node.clients.PublishWindow;
+import io.leveret.node.clients.PublisherBlock;
+import io.leveret.node.clients.ReadPauses;
+import io.leveret.node.clients.ReadingGate;
+import io.leveret.node.clients.SendBuffer;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -66,6 +84,7 @@ final class ConnectionHandler
 
     ConnectionHandler(
             Channel socket,
+            ClientProtocol.Names names,
             AmqpServerConfig config,
             ReplicationRequests replication,
             ClientServer server,
@@ -73,7 +92,7 @@ final class ConnectionHandler
         BrokerServices services = server.services();
         NodeClock clock = server.clock();
         this.socket = socket;
-        this.endpoints = Endpoints.of(socket, AmqpProtocol.NAMES);
+        this.endpoints = Endpoints.of(socket, names);
         this.config = config;
         this.replication = replication;
         this.registry = server.connections();

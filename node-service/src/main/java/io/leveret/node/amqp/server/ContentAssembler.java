@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.amqp.server.ChannelPublisher.Content;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
@@ -9,6 +8,9 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.message.PropertyIndex;
 import io.leveret.node.broker.vhost.PublishPath;
+import io.leveret.node.clients.ChannelPublisher.Content;
+import io.leveret.node.clients.DirectReplies;
+import io.leveret.node.clients.IncomingBodies;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.function.Consumer;

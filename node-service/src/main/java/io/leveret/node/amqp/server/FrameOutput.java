@@ -5,6 +5,7 @@ import io.leveret.node.amqp.wire.FrameEncoder;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.broker.message.CopyHeaders;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.clients.SendBuffer;
 import io.netty.buffer.ByteBuf;
 
 /** Encodes the frames of one connection into its {@link SendBuffer}. Used on the connection's event loop. */

@@ -2,6 +2,7 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.clients.ChannelContext;
 
 /** A channel as the parts see it that run AMQP methods. Used on the connection's event loop. */
 interface MethodChannel extends ChannelContext {

@@ -1,4 +1,4 @@
-/** The AMQP server: listeners, connections, channels, consumers and publisher confirms. */
+/** AMQP 0-9-1 for clients: the handshake, channels and methods, on top of the package {@code clients}. */
 @NullMarked
 package io.leveret.node.amqp.server;
 

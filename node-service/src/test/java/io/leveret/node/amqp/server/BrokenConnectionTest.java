@@ -3,6 +3,7 @@ package io.leveret.node.amqp.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leveret.node.clients.OpenConnection;
 import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.time.Duration;

@@ -17,6 +17,8 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.clients.BrokerServices;
+import io.leveret.node.clients.ClientServer;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.cluster.metadata.FirstUser;
@@ -136,6 +138,7 @@ final class ClusterBroker implements AutoCloseable {
                     loops,
                     clock,
                     faults));
+            server.serve(new AmqpProtocol(amqp, null));
             linkPort = transport.start();
         }
 

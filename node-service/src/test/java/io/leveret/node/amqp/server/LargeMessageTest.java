@@ -7,6 +7,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.amqp.wire.BasicMethod;
+import io.leveret.node.clients.ConnectionStatistics;
+import io.leveret.node.clients.UnreadWatch;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -16,6 +16,8 @@ import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
+import io.leveret.node.clients.BrokerServices;
+import io.leveret.node.clients.ClientServer;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.MessagePool;

@@ -9,6 +9,8 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
+import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.PublishWindow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

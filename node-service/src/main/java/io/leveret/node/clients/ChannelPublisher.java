@@ -1,0 +1,309 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.RunSet;
+import io.leveret.node.broker.queue.Publisher;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.broker.vhost.PublishPath;
+import io.leveret.node.broker.vhost.Routed;
+import io.leveret.node.broker.vhost.WayIn;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The publishing side of a channel: takes each publish along the {@link PublishPath}, and confirms it. Every publish
+ * has a number, in confirm mode or not, and each of its queues answers it once. Used on the connection's event loop.
+ */
+public final class ChannelPublisher implements Publisher, PublishPath.Numbering {
+    /** The number of remembered queues from which deleted ones are removed. */
+    private static final int QUEUES_SWEPT_AT_MIN = 64;
+    /** Memory of one range of message ids. */
+    private static final int RUN_BYTES = 24;
+
+    private final ChannelContext channel;
+    private final ConnectionContext context;
+    private final ChannelCounters counters;
+    private final DirectReplies replies;
+    private final long serial;
+    private final PublishPath path;
+    private final PublisherConfirms confirms;
+    private final PublisherConfirms.Sink toClient;
+    /** The queues that this channel has published to: they are told when it closes. */
+    private final Map<QueueHandle, CopyCounts> queues = new IdentityHashMap<>();
+
+    private int sweptAt = QUEUES_SWEPT_AT_MIN;
+
+    @Nullable
+    private QueueHandle lastQueue;
+
+    /** The counts of the last queue, so that a publish needs no look-up for them. */
+    private CopyCounts lastCopies = new CopyCounts("");
+
+    /** The number of the publish that is being passed to its queues. */
+    private long sending;
+
+    /** Null until the channel is in transaction mode. */
+    private @Nullable HeldPublishes transaction;
+
+    private boolean isBatchEndPlanned;
+    private boolean isClosed;
+
+    /**
+     * A publish with its message.
+     *
+     * @param isPlain whether no property needs a check: there are no headers, expiration, user id or direct reply-to
+     */
+    public record Content(Message message, boolean isMandatory, boolean isPlain) {}
+
+    /** Holds the publishes of a channel in transaction mode until the commit, which gives them to {@link #enqueue}. */
+    interface HeldPublishes {
+        /** A publish that the user may make, with the queues it is routed to. */
+        void publish(Content content, Routed routed);
+
+        /** A queue has answered a publish, or a settlement, of this channel. */
+        void answered(long number, boolean isConfirmed);
+
+        /** The answers of one batch are all in: a commit may continue. */
+        void advance();
+    }
+
+    /** @param serial identifies the channel to the queues */
+    ChannelPublisher(
+            ChannelContext channel,
+            ConnectionContext context,
+            ChannelCounters counters,
+            DirectReplies replies,
+            long serial) {
+        this.channel = channel;
+        this.context = context;
+        this.counters = counters;
+        this.replies = replies;
+        this.serial = serial;
+        this.toClient = channel::confirm;
+        this.path = context.vhost().path(WayIn.CLIENT, context.rights(), () -> context.tap(channel.number()), counters);
+        this.confirms = new PublisherConfirms(context.window());
+    }
+
+    @Override
+    public long channelSerial() {
+        return serial;
+    }
+
+    @Override
+    public SerialExecutor executor() {
+        return context.executor();
+    }
+
+    public void select() {
+        if (transaction != null) {
+            throw new BrokerException(
+                    BrokerException.Kind.PRECONDITION_FAILED, "cannot switch from tx to confirm mode");
+        }
+        confirms.select();
+        counters.confirmSelected();
+    }
+
+    /** The channel enters transaction mode: from now on the transaction holds what the client publishes. */
+    void holdPublishes(HeldPublishes by) {
+        transaction = by;
+    }
+
+    /** Whether the channel has published in the current batch. */
+    public boolean isInBatch() {
+        return path.isInBatch();
+    }
+
+    boolean isConfirm() {
+        return confirms.isSelected();
+    }
+
+    public void publish(Content content) {
+
+        Routed routed;
+        try {
+            routed = admit(content);
+        } catch (BrokerException e) {
+            if (e.kind() != BrokerException.Kind.NOT_FOUND) {
+                throw e;
+            }
+            // Another node may have declared the exchange just now: this node catches up, then routes again.
+            channel.await(context.vhost().upToDate(), nothing -> take(content, admit(content)));
+            return;
+        }
+        take(content, routed);
+    }
+
+    private Routed admit(Content content) {
+        if (transaction != null) {
+            planBatchEnd(); // which asks for the permission again
+        }
+        return path.admitInBatch(content.message(), content.isPlain());
+    }
+
+    /**
+     * Sends a request to a queue after the publishes of the current batch. A client that publishes, and then counts,
+     * purges or deletes, finds its own messages in the queue. The stage never completes when the channel closes before
+     * that.
+     */
+    public <T> CompletionStage<T> afterPublishes(Supplier<CompletionStage<T>> question) {
+        if (!isBatchEndPlanned) {
+            return question.get();
+        }
+        CompletableFuture<CompletionStage<T>> asked = new CompletableFuture<>();
+        context.executor().atEndOfBatch(() -> {
+            if (!isClosed) {
+                asked.complete(question.get());
+            }
+        });
+        return asked.thenCompose(stage -> stage);
+    }
+
+    private void take(Content content, Routed routed) {
+        Routed addressed = content.isPlain() ? routed : routed.with(replies.withAddress(routed.message()));
+        if (transaction != null) {
+            transaction.publish(content, addressed);
+        } else {
+            enqueue(content, addressed);
+        }
+    }
+
+    /** Gives a publish its number and passes it to its queues. */
+    void enqueue(Content content, Routed routed) {
+        Message message = routed.message();
+        long number = confirms.open(message.memoryBytes());
+        if (routed.queues().isEmpty()) {
+            returnOrDrop(content.isMandatory(), message, routed.replies().isEmpty());
+        }
+        sending = number;
+        path.send(this, this, routed, false);
+        confirms.routed(number, routed.receivers());
+        planBatchEnd();
+        context.reading().published();
+    }
+
+    @Override
+    public long numberFor(@Nullable QueueHandle queue, Message message) {
+        if (queue != null) {
+            if (queue != lastQueue) {
+                remember(queue, message.exchange());
+            }
+            lastCopies.published(message.exchange());
+        }
+        return sending;
+    }
+
+    /** Settles messages for a transaction. The queue answers as it answers a publish. */
+    void settle(QueueHandle queue, RunSet ids) {
+        long number = confirms.open(RUN_BYTES * ids.runCount());
+        remember(queue, "");
+        queue.settle(this, number, ids);
+        confirms.routed(number, 1);
+        planBatchEnd();
+    }
+
+    long nextNumber() {
+        return confirms.nextNumber();
+    }
+
+    /** Publishes and transactional settlements without all their answers. */
+    int unanswered() {
+        return confirms.waiting();
+    }
+
+    /**
+     * A mandatory publish that reaches no queue returns to the client. This includes answers of direct reply-to, which
+     * are delivered all the same.
+     *
+     * @param isDropped whether nobody at all receives the message
+     */
+    private void returnOrDrop(boolean isMandatory, Message message, boolean isDropped) {
+        if (!isMandatory) {
+            if (isDropped) {
+                counters.droppedUnroutable++;
+                counters.exchanges.unroutable(message.exchange(), false);
+            }
+            return;
+        }
+        counters.returnedUnroutable++;
+        counters.exchanges.unroutable(message.exchange(), true);
+        channel.returned(message);
+    }
+
+    @Override
+    public void answered(long number, boolean isConfirmed) {
+        confirms.answered(number, isConfirmed);
+        if (isClosed) {
+            return;
+        }
+        if (transaction != null) {
+            transaction.answered(number, isConfirmed);
+        }
+        planBatchEnd();
+        context.reading().answered();
+    }
+
+    private void planBatchEnd() {
+        if (!isBatchEndPlanned) {
+            isBatchEndPlanned = true;
+            context.executor().atEndOfBatch(this::endBatch);
+        }
+    }
+
+    private void endBatch() {
+        isBatchEndPlanned = false;
+        path.endBatch();
+        if (!isClosed) {
+            counters.confirmed += confirms.collect(toClient);
+            if (transaction != null) {
+                transaction.advance();
+            }
+        }
+    }
+
+    /** What this channel has published to each queue, for at most {@link ChannelCounters#QUEUES_MAX} queues. */
+    List<ChannelStatistics.Copies> copies() {
+        List<ChannelStatistics.Copies> list = new ArrayList<>();
+        queues.entrySet().stream()
+                .limit(ChannelCounters.QUEUES_MAX)
+                .forEach(
+                        each -> each.getValue().addTo(list, each.getKey().name().value()));
+        return list;
+    }
+
+    private void remember(QueueHandle queue, String exchange) {
+        lastQueue = queue;
+        CopyCounts known = queues.get(queue);
+        if (known != null) {
+            lastCopies = known;
+            return;
+        }
+        lastCopies = new CopyCounts(exchange);
+        queues.put(queue, lastCopies);
+        if (queues.size() >= sweptAt) {
+            queues.keySet().removeIf(each -> each != queue && each.isDeleted());
+            sweptAt = Math.max(QUEUES_SWEPT_AT_MIN, queues.size() * 2);
+        }
+    }
+
+    /** The channel closes: its queues are told, and later answers confirm nothing. */
+    void close() {
+        isClosed = true;
+        confirms.abandon();
+        context.window().settle();
+        context.reading().answered();
+        queues.keySet().forEach(queue -> queue.publisherClosed(this));
+        queues.clear();
+    }
+
+    int unconfirmed() {
+        return confirms.isSelected() ? confirms.waiting() : 0;
+    }
+}

@@ -1,0 +1,92 @@
+package io.leveret.node.clients;
+
+import io.leveret.model.QueueName;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statistics of a channel at one moment.
+ *
+ * @param name the connection's name and the number in parentheses
+ * @param uncommitted publishes that a transaction holds
+ * @param uncommittedAcks settlements that a transaction holds
+ * @param idleSinceMillis when the channel ran its last command, by the wall clock
+ */
+public record ChannelStatistics(
+        String name,
+        String connectionName,
+        int number,
+        String vhost,
+        String user,
+        String peerHost,
+        int peerPort,
+        String state,
+        long idleSinceMillis,
+        int unacked,
+        int unconfirmed,
+        int uncommitted,
+        int uncommittedAcks,
+        int prefetch,
+        int globalPrefetch,
+        boolean isTransactional,
+        boolean isConfirm,
+        Counters counters,
+        List<Exchange> exchanges,
+        List<Copies> copies,
+        List<Deliveries> deliveries,
+        List<Consumer> consumers) {
+
+    /** The counters of the channel since it was opened. */
+    public record Counters(
+            long published,
+            long publishedForConfirm,
+            long routed,
+            long confirmed,
+            long returnedUnroutable,
+            long droppedUnroutable,
+            long delivered,
+            long deliveredNoAck,
+            long got,
+            long gotNoAck,
+            long gotEmpty,
+            long acked,
+            long redelivered) {}
+
+    /**
+     * The publishes of the channel to one exchange.
+     *
+     * @param publishOut copies that queues received
+     */
+    public record Exchange(String exchange, long publishIn, long publishOut, long returned, long dropped) {}
+
+    /** The publishes of the channel to one exchange that one queue has received. */
+    public record Copies(String exchange, String queue, long count) {}
+
+    /** What the channel has taken from one queue. */
+    public record Deliveries(
+            String queue,
+            long delivered,
+            long deliveredNoAck,
+            long got,
+            long gotNoAck,
+            long gotEmpty,
+            long acked,
+            long redelivered) {}
+
+    /**
+     * A consumer of the channel. The statistics of its queue have an entry with the same id, which tells whether it is
+     * active.
+     *
+     * @param consumerId as in {@link io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics}
+     */
+    public record Consumer(
+            String consumerId,
+            String consumerTag,
+            QueueName queue,
+            boolean isNoAck,
+            boolean isExclusive,
+            int prefetch,
+            Map<String, @Nullable Object> arguments,
+            long timeoutMillis) {}
+}

@@ -1,0 +1,46 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.runtime.SerialExecutor;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A protocol that clients speak, with its listeners. */
+public interface ClientProtocol {
+    /**
+     * What a protocol is called.
+     *
+     * @param inEvents as RabbitMQ writes it there
+     * @param inMetrics the label of its login attempts
+     */
+    record Names(String inLogs, String inEvents, String inMetrics) {}
+
+    /** The protocol's side of one socket. Used on the socket's event loop. */
+    interface Connection {
+        /** Handles the complete frames in the buffer; an incomplete one stays there. */
+        void received(ByteBuf in, int newBytes);
+
+        /** The socket accepts more bytes again. */
+        void writable();
+
+        /** Tells the client of an unexpected error, and closes. */
+        void broken();
+
+        /** The socket is closed. Called once. */
+        void disconnected();
+    }
+
+    Names names();
+
+    /** Where to listen without TLS; port 0 takes a free one. */
+    List<InetSocketAddress> addresses();
+
+    /** Null without TLS listeners. */
+    @Nullable
+    TlsConfig tls();
+
+    /** Begins a connection, after its TLS handshake. */
+    Connection open(Channel socket, SerialExecutor executor, ClientServer server);
+}

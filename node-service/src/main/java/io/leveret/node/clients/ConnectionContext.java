@@ -1,0 +1,64 @@
+package io.leveret.node.clients;
+
+import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
+import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.auth.UserRights;
+import io.leveret.node.broker.queue.SubscriptionOptions;
+import io.leveret.node.broker.vhost.Firehose;
+import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+
+/**
+ * What the channels of one open connection share. Used on the connection's event loop.
+ *
+ * @param name the connection's name in listings
+ * @param owner the connection's id as the owner of exclusive queues
+ * @param rights what the user may do in the vhost
+ */
+public record ConnectionContext(
+        String name,
+        String owner,
+        Login login,
+        VirtualHost vhost,
+        UserRights rights,
+        SerialExecutor executor,
+        NodeClock clock,
+        SendBuffer out,
+        ReadingGate reading,
+        PublishWindow window,
+        ServerLimits limits,
+        Admission admission,
+        Events events) {
+
+    /** Hears of the channels and consumers of all connections. Called on the event loop of the connection. */
+    interface Events {
+        void channelOpened(ConnectionContext connection, int channel);
+
+        void channelClosed(ConnectionContext connection, int channel);
+
+        /** @param isNoAck whether the client does not acknowledge */
+        void consumerCreated(
+                ConnectionContext connection,
+                int channel,
+                QueueName queue,
+                SubscriptionOptions options,
+                boolean isNoAck);
+
+        void consumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag);
+    }
+
+    /** This connection and one of its channels, for traces. */
+    Firehose.Tap tap(int channel) {
+        return new Firehose.Tap(name, channel, login.user().value());
+    }
+
+    public QueueName queue(String queue) {
+        return new QueueName(vhost.name(), queue);
+    }
+
+    public ExchangeName exchange(String exchange) {
+        return new ExchangeName(vhost.name(), exchange);
+    }
+}

@@ -1,0 +1,84 @@
+package io.leveret.node.clients;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statistics of a client connection at one moment.
+ *
+ * @param name {@code host:port -> host:port}, the client first
+ * @param userProvidedName the client property {@code connection_name}; null when the client has set none
+ * @param tls null for a connection without TLS
+ * @param heartbeatSeconds 0: none
+ * @param state running; blocking (there is an alarm, and the next publish will block the connection); blocked (by an
+ *     alarm); flow (publishes arrive faster than the queues accept them); or closing
+ * @param sendPendingBytes bytes that the socket has not accepted yet
+ */
+public record ConnectionStatistics(
+        String name,
+        String vhost,
+        String user,
+        String peerHost,
+        int peerPort,
+        String host,
+        int port,
+        @Nullable TlsSession tls,
+        String authMechanism,
+        Map<String, @Nullable Object> clientProperties,
+        @Nullable String userProvidedName,
+        int channelMax,
+        int frameMax,
+        int heartbeatSeconds,
+        long connectedAtMillis,
+        String state,
+        int channels,
+        long receivedBytes,
+        long receivedFrames,
+        long sentBytes,
+        long sentFrames,
+        long sendPendingBytes) {
+    /** The figures that the connection itself keeps. */
+    public record Figures(
+            long connectedAtMillis,
+            String state,
+            int channels,
+            long receivedBytes,
+            long receivedFrames,
+            long sentFrames) {}
+
+    /** What the client has said and agreed when it connected. */
+    public record Agreed(
+            String mechanism,
+            Map<String, @Nullable Object> clientProperties,
+            int channelMax,
+            int frameBytesMax,
+            int heartbeatSeconds) {}
+
+    public static ConnectionStatistics of(
+            Endpoints endpoints, @Nullable ConnectionContext context, Agreed agreed, Figures figures, SendBuffer out) {
+        Map<String, @Nullable Object> client = agreed.clientProperties();
+        return new ConnectionStatistics(
+                endpoints.name(),
+                context == null ? "" : context.vhost().name().value(),
+                context == null ? "" : context.login().user().value(),
+                endpoints.remote().getAddress().getHostAddress(),
+                endpoints.remote().getPort(),
+                endpoints.local().getAddress().getHostAddress(),
+                endpoints.local().getPort(),
+                endpoints.tls(),
+                agreed.mechanism(),
+                client,
+                client.get("connection_name") instanceof String text ? text : null,
+                agreed.channelMax(),
+                agreed.frameBytesMax(),
+                agreed.heartbeatSeconds(),
+                figures.connectedAtMillis,
+                figures.state,
+                figures.channels,
+                figures.receivedBytes,
+                figures.receivedFrames,
+                out.sentBytes(),
+                figures.sentFrames,
+                out.pendingBytes());
+    }
+}

@@ -1,0 +1,45 @@
+package io.leveret.node.clients;
+
+import io.leveret.model.VhostName;
+import io.leveret.node.runtime.SerialExecutor;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** An open client connection as the {@link ConnectionRegistry} sees it: what it can list, block and close. */
+public interface OpenConnection {
+    /** Runs the methods that must be called on the connection's event loop. */
+    SerialExecutor executor();
+
+    /** The name in listings. Any thread. */
+    String name();
+
+    /** The client's address and the node's. Any thread. */
+    Endpoints endpoints();
+
+    /** The user who logged in. Any thread. */
+    String user();
+
+    /** The id under which the connection owns exclusive queues. Any thread. */
+    String owner();
+
+    /** Whether the client has opened this vhost. Any thread. */
+    boolean isIn(VhostName vhost);
+
+    /** Whether it is the replication link of another cluster. */
+    boolean isReplicating();
+
+    /** On the connection's event loop. */
+    ConnectionStatistics statistics();
+
+    /** One entry for each channel. On the connection's event loop. */
+    List<ChannelStatistics> channelStatistics();
+
+    /** The last alarm has been cleared: the connection may publish again. On the connection's event loop. */
+    void unblock();
+
+    /** Closes the connection with reply code 320. On the connection's event loop. */
+    void force(String reason);
+
+    /** Completes when the socket is closed. Any thread. */
+    CompletionStage<Void> gone();
+}

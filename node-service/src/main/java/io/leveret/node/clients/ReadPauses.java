@@ -1,0 +1,33 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
+
+/**
+ * Makes the pauses that {@link ReadCoalescing} asks for. A pause ends early when the client is sent something, such as a
+ * confirm, because it may have waited for that. Used on the connection's event loop.
+ */
+public final class ReadPauses {
+    private final ReadingGate reading;
+    private final SerialExecutor executor;
+    private final NodeClock clock;
+    private final ReadCoalescing coalescing;
+    private long publishes;
+
+    public ReadPauses(ReadingGate reading, SerialExecutor executor, NodeClock clock) {
+        this.reading = reading;
+        this.executor = executor;
+        this.clock = clock;
+        this.coalescing = new ReadCoalescing(clock.nanoTime());
+    }
+
+    /** The frames of a read of this size are handled. */
+    public void afterRead(int bytes) {
+        if (reading.publishes() != publishes) {
+            publishes = reading.publishes();
+            if (coalescing.pausesAfter(clock.nanoTime(), publishes, bytes)) {
+                reading.pause(executor.schedule(reading::endPause, ReadCoalescing.PAUSE_NANOS));
+            }
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.leveret.node.clients;
+
+import io.leveret.node.runtime.Cancellable;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the socket of a connection is read. Used on the connection's event loop. Reading stops while
+ *
+ * <ul>
+ *   <li>the {@link PublishWindow} is full, until it is half empty;
+ *   <li>an alarm blocks the connection;
+ *   <li>a channel has too many commands waiting, until it has none;
+ *   <li>a body waits for memory ({@link IncomingBodies});
+ *   <li>the client leaves too much unread ({@link UnreadWatch}).
+ * </ul>
+ *
+ * A connection that is closing is always read, because it waits for the client's close-ok.
+ */
+public final class ReadingGate {
+    private final Channel socket;
+    private final PublishWindow window;
+    private int longBacklogs;
+    private boolean isBodyWaiting;
+    private boolean isUnread;
+    private boolean isWindowShut;
+    private boolean isBlocked;
+    private boolean isClosing;
+    private boolean isReading = true;
+    private long publishes;
+    private @Nullable Cancellable pause;
+
+    public ReadingGate(Channel socket, PublishWindow window) {
+        this.socket = socket;
+        this.window = window;
+    }
+
+    /** The number of publishes so far. */
+    long publishes() {
+        return publishes;
+    }
+
+    /** Begins a pause of {@link ReadPauses}, which is too short to count as a stop. @param timer ends it at the latest */
+    void pause(Cancellable timer) {
+        if (pause == null) {
+            pause = timer;
+            update();
+        } else {
+            timer.cancel();
+        }
+    }
+
+    void endPause() {
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
+            update();
+        }
+    }
+
+    void published() {
+        publishes++;
+        if (!isWindowShut && window.isFull()) {
+            isWindowShut = true;
+            update();
+        }
+    }
+
+    void answered() {
+        if (isWindowShut && window.isHalfEmpty()) {
+            isWindowShut = false;
+            update();
+        }
+    }
+
+    public void backlog(boolean isLong) {
+        longBacklogs += isLong ? 1 : -1;
+        update();
+    }
+
+    /** A body begins (true) or ends to wait for memory. */
+    void awaitMemory(boolean isWaiting) {
+        if (isBodyWaiting != isWaiting) {
+            isBodyWaiting = isWaiting;
+            update();
+        }
+    }
+
+    /** The client leaves too much unread (true), or no longer does. */
+    void unread(boolean isMuch) {
+        isUnread = isMuch;
+        update();
+    }
+
+    void block() {
+        isBlocked = true;
+        update();
+    }
+
+    /** The connection gets what it had read before it was blocked. */
+    void unblock() {
+        isBlocked = false;
+        update();
+        socket.pipeline().fireUserEventTriggered(SocketHandler.UNBLOCKED);
+    }
+
+    PublishWindow window() {
+        return window;
+    }
+
+    public void closing() {
+        isClosing = true;
+        update();
+    }
+
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    public boolean isReading() {
+        return isReading;
+    }
+
+    /**
+     * The state of a running connection for listings: running, blocking, blocked or flow.
+     *
+     * @param isAlarmed whether there is an alarm, which blocks the connection at its next publish
+     */
+    public String shown(boolean isAlarmed) {
+        if (isBlocked) {
+            return "blocked";
+        } else if (isAlarmed) {
+            return "blocking";
+        }
+        return isReading ? "running" : "flow";
+    }
+
+    private void update() {
+        isReading = isClosing || (!isWindowShut && !isBlocked && !isUnread && longBacklogs == 0 && !isBodyWaiting);
+        socket.config().setAutoRead(isReading && pause == null);
+    }
+}

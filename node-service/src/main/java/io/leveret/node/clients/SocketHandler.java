@@ -1,0 +1,132 @@
+package io.leveret.node.clients;
+
+import io.leveret.model.Causes;
+import io.leveret.node.runtime.ContainedExecutor;
+import io.leveret.node.runtime.DirectMemory;
+import io.leveret.node.runtime.EventLoops;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.SerialExecutor;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the bytes of a socket to its connection, and keeps those of an incomplete frame until the rest arrives.
+ *
+ * <p>An unexpected exception closes this connection alone: its queues get back what the client has
+ * not acknowledged. The node stops only if the end of a connection fails, because messages could stay with it for ever.
+ */
+final class SocketHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(SocketHandler.class);
+
+    /** The event that asks for the bytes that arrived while an alarm blocked the connection. */
+    static final Object UNBLOCKED = new Object();
+
+    private final Function<SerialExecutor, ClientProtocol.Connection> connections;
+    private final EventLoops loops;
+    private final FaultHandler faults;
+
+    private ClientProtocol.@Nullable Connection connection;
+
+    @Nullable
+    private ByteBuf rest;
+
+    SocketHandler(
+            Function<SerialExecutor, ClientProtocol.Connection> connections, EventLoops loops, FaultHandler faults) {
+        this.connections = connections;
+        this.loops = loops;
+        this.faults = faults;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        if (ctx.channel().remoteAddress() == null || ctx.channel().localAddress() == null) {
+            ctx.close(); // closed already
+            return;
+        }
+        connection = connections.apply(
+                new ContainedExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause)));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf in = (ByteBuf) message;
+        ClientProtocol.Connection open = connection;
+        if (open == null) {
+            in.release();
+            return;
+        }
+        int newBytes = in.readableBytes();
+        ByteBuf before = rest;
+        rest = null;
+        ByteBuf all = before == null ? in : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), before, in);
+        open.received(all, newBytes);
+        if (all.isReadable() && connection != null) {
+            // Frees the bytes before the incomplete frame: the reads of a busy client seldom end where a frame ends.
+            rest = all.discardSomeReadBytes();
+        } else {
+            all.release();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == UNBLOCKED) {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        ClientProtocol.Connection open = connection;
+        connection = null;
+        if (rest != null) {
+            rest.release();
+            rest = null;
+        }
+        if (open != null) {
+            open.disconnected();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (connection != null && ctx.channel().isWritable()) {
+            connection.writable();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof IOException || cause instanceof DecoderException || DirectMemory.isExhausted(cause)) {
+            LOG.info("connection from {} ended: {}", ctx.channel().remoteAddress(), Causes.describe(cause));
+            ctx.close();
+        } else {
+            broken(ctx.channel(), cause);
+        }
+    }
+
+    @SuppressWarnings("IllegalCatch") // the end of a connection that failed must not fail unnoticed
+    private void broken(Channel socket, Throwable cause) {
+        ClientProtocol.Connection open = connection;
+        if (open == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {
+            faults.fatal("failed to close a client connection", cause);
+            return;
+        }
+        LOG.error("connection from {} is closed after an unexpected error", socket.remoteAddress(), cause);
+        try {
+            open.broken();
+        } catch (RuntimeException | Error e) {
+            faults.fatal("failed to close a client connection", e);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.leveret.node.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.node.runtime.ManualExecutor;
+import io.leveret.node.runtime.MessagePool;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class IncomingBodiesTest {
+    private static final int MIB = 1 << 20;
+    private static final int HUGE = 50 * MIB;
+    private static final long WAIT_MILLIS = IncomingBodies.WAIT_NANOS_MAX / 1_000_000;
+
+    private final ManualExecutor loop = new ManualExecutor();
+    /** Publishes have 16 MiB of it. */
+    private final MessagePool pool = new MessagePool(() -> 64 * MIB);
+
+    private final List<String> heard = new ArrayList<>();
+
+    private final class Connection {
+        final PublishWindow window = new PublishWindow(pool, () -> false);
+        final ReadingGate reading = new ReadingGate(new EmbeddedChannel(), window);
+        final IncomingBodies bodies = new IncomingBodies(window, loop, reading);
+
+        IncomingBodies.Reservation announce(String name, int bytes) {
+            IncomingBodies.Reservation reservation = bodies.reserve(bytes, new IncomingBodies.BodyListener() {
+                @Override
+                public void bodyGranted() {
+                    heard.add(name + " granted");
+                }
+
+                @Override
+                public void bodyRefused() {
+                    heard.add(name + " refused");
+                }
+            });
+            loop.runAll();
+            return reservation;
+        }
+
+        void abandon(IncomingBodies.Reservation reservation) {
+            reservation.release();
+            window.settle();
+            loop.runAll();
+        }
+    }
+
+    /** Other clients take all memory for publishes. The first has the overdraft. */
+    private List<MessagePool.Share> crowd() {
+        List<MessagePool.Share> shares = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            shares.add(pool.share(MessagePool.Use.PUBLISHES));
+            shares.get(i).take(i == 0 ? 12 * MIB : MIB);
+        }
+        return shares;
+    }
+
+    @Test
+    void aBodyKeepsItsMemoryUntilItsPublishIsAnswered() {
+        Connection first = new Connection();
+        Connection second = new Connection();
+        IncomingBodies.Reservation body = first.announce("first", HUGE);
+        second.announce("second", HUGE);
+
+        body.release();
+        first.window.add(HUGE);
+        loop.runAll();
+
+        assertThat(heard).containsExactly("first granted");
+        assertThat(second.reading.isReading()).isFalse();
+
+        first.window.remove(HUGE);
+        loop.runAll();
+
+        assertThat(heard).endsWith("second granted");
+        assertThat(second.reading.isReading()).isTrue();
+    }
+
+    @Test
+    void aStalledClientStopsNoOther() {
+        new Connection().announce("stalled", HUGE);
+
+        new Connection().announce("usual", MIB);
+
+        assertThat(heard).containsExactly("stalled granted", "usual granted");
+    }
+
+    @Test
+    void onlyALargeBodyIsRefusedAfterTheTimeout() {
+        List<MessagePool.Share> others = crowd();
+        Connection large = new Connection();
+        large.announce("large", 2 * MIB);
+        new Connection().announce("usual", MIB);
+        new Connection().announce("small", MessagePool.SMALL_BYTES);
+
+        loop.advanceMillis(WAIT_MILLIS - 1);
+        assertThat(heard).containsExactly("small granted");
+        loop.advanceMillis(WAIT_MILLIS);
+        assertThat(heard).containsExactly("small granted", "large refused");
+        assertThat(large.reading.isReading()).isTrue();
+
+        others.forEach(MessagePool.Share::close);
+        loop.runAll();
+        assertThat(heard).endsWith("large refused", "usual granted");
+    }
+
+    @Test
+    void interleavedBodiesNeverWaitForEachOther() {
+        List<MessagePool.Share> others = crowd();
+        Connection connection = new Connection();
+        for (int i = 0; i < IncomingBodies.USUAL_BYTES_MAX / MIB; i++) {
+            connection.announce("usual", MIB);
+        }
+        connection.announce("one more", MIB);
+        assertThat(heard).isEmpty();
+
+        others.get(0).close();
+        loop.runAll();
+
+        assertThat(heard).hasSize(9).containsOnly("usual granted", "one more refused");
+        assertThat(connection.reading.isReading()).isTrue();
+    }
+
+    @Test
+    void aBodyThatIsAbandonedWhileItWaitsPassesItsTurnOn() {
+        Connection first = new Connection();
+        Connection leaving = new Connection();
+        IncomingBodies.Reservation body = first.announce("first", HUGE);
+        IncomingBodies.Reservation abandoned = leaving.announce("abandoned", HUGE);
+        new Connection().announce("last", HUGE);
+
+        leaving.abandon(abandoned);
+        first.abandon(body);
+
+        assertThat(heard).containsExactly("first granted", "last granted");
+        assertThat(leaving.reading.isReading()).isTrue();
+    }
+
+    @Test
+    void aGrantThatComesTooLateIsReturned() {
+        MessagePool.Share other = pool.share(MessagePool.Use.PUBLISHES);
+        other.take(HUGE);
+        Connection connection = new Connection();
+        IncomingBodies.Reservation body = connection.announce("late", HUGE);
+
+        other.close();
+        connection.abandon(body);
+
+        assertThat(heard).isEmpty();
+        assertThat(pool.bytes()).isZero();
+        assertThat(connection.reading.isReading()).isTrue();
+    }
+}
