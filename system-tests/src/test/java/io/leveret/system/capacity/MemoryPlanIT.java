@@ -72,14 +72,15 @@ class MemoryPlanIT {
         ctl("set_policy", "full", "^to\\.", "{\"max-length\":1,\"overflow\":\"reject-publish\"}");
         blockShovels();
 
-        List<Future<?>> publishers = startPublishers();
-        Future<?> restore = threads.submit(() -> ctl("restore", backup(), "--timeout", "240"));
         int before = confirmed.size();
+        List<Future<?>> publishers = startPublishers();
         await().atMost(PATIENCE).until(() -> confirmed.size() > before + 1_000);
         ctl("set_disk_free_limit", "1000000GB");
         await().atMost(PATIENCE).until(() -> ctl("status").contains("Free disk space alarm"));
         alarm.countDown();
-        await().atMost(PATIENCE).until(() -> !alarms.isEmpty());
+        Future<?> restore = threads.submit(() -> ctl("restore", backup(), "--timeout", "240"));
+        await().atMost(PATIENCE).until(() -> !alarms.isEmpty() && ctl("list_queues", "name").contains("saved"));
+        // Now the restore and all publishers go on at the same moment.
         ctl("set_disk_free_limit", "1");
         for (Future<?> each : publishers) {
             each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
