@@ -8,17 +8,10 @@ public sealed interface AccessMethod extends Method {
 
     /** Client: asks for a ticket. */
     record Request(String realm) implements AccessMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Request read(MethodReader in) {
             String realm = in.shortString();
             in.octet(); // the wanted rights
             return new Request(realm);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -35,13 +28,6 @@ public sealed interface AccessMethod extends Method {
 
     /** Server: a ticket, which grants nothing and is never checked. */
     record RequestOk(int ticket) implements AccessMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
         @Override
         public void write(ByteBuf out) {
             out.writeShort(ticket);

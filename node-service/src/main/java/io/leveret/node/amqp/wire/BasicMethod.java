@@ -10,18 +10,11 @@ public sealed interface BasicMethod extends Method {
 
     /** Client: sets the prefetch, the number of unsettled deliveries at a time. */
     record Qos(int prefetchSize, int prefetchCount, boolean isGlobal) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Qos read(MethodReader in) {
             int prefetchSize = in.longInt();
             int prefetchCount = in.shortInt();
             int bits = in.octet();
             return new Qos(prefetchSize, prefetchCount, (bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -38,17 +31,7 @@ public sealed interface BasicMethod extends Method {
     }
 
     /** Server: the prefetch is set. */
-    record QosOk() implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record QosOk() implements BasicMethod {}
 
     /** Client: starts a consumer on a queue. */
     record Consume(
@@ -60,8 +43,6 @@ public sealed interface BasicMethod extends Method {
             boolean isNoWait,
             Map<String, @Nullable Object> arguments)
             implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 20;
-
         static Consume read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
@@ -70,11 +51,6 @@ public sealed interface BasicMethod extends Method {
             Map<String, @Nullable Object> arguments = in.table();
             return new Consume(
                     queue, consumerTag, (bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0, arguments);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -94,16 +70,9 @@ public sealed interface BasicMethod extends Method {
 
     /** Server: the consumer is started. */
     record ConsumeOk(String consumerTag) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 21;
-
         static ConsumeOk read(MethodReader in) {
             String consumerTag = in.shortString();
             return new ConsumeOk(consumerTag);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -114,17 +83,10 @@ public sealed interface BasicMethod extends Method {
 
     /** Client or server: ends a consumer. */
     record Cancel(String consumerTag, boolean isNoWait) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 30;
-
         static Cancel read(MethodReader in) {
             String consumerTag = in.shortString();
             int bits = in.octet();
             return new Cancel(consumerTag, (bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -141,16 +103,9 @@ public sealed interface BasicMethod extends Method {
 
     /** The answer to a cancel. */
     record CancelOk(String consumerTag) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 31;
-
         static CancelOk read(MethodReader in) {
             String consumerTag = in.shortString();
             return new CancelOk(consumerTag);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -167,7 +122,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: publishes a message; its content follows. */
     record Publish(String exchange, String routingKey, boolean isMandatory, boolean isImmediate)
             implements BasicMethod {
-        public static final int ID = (CLASS_ID << 16) | 40;
+        public static final int ID = Methods.id(Publish.class);
 
         static Publish read(MethodReader in) {
             in.shortInt();
@@ -175,11 +130,6 @@ public sealed interface BasicMethod extends Method {
             String routingKey = in.name();
             int bits = in.octet();
             return new Publish(exchange, routingKey, (bits & 1) != 0, (bits & 2) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -198,19 +148,12 @@ public sealed interface BasicMethod extends Method {
 
     /** Server: returns a message that it could not route; its content follows. */
     record Return(int replyCode, String replyText, String exchange, String routingKey) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 50;
-
         static Return read(MethodReader in) {
             int replyCode = in.shortInt();
             String replyText = in.shortString();
             String exchange = in.shortString();
             String routingKey = in.shortString();
             return new Return(replyCode, replyText, exchange, routingKey);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -225,8 +168,6 @@ public sealed interface BasicMethod extends Method {
     /** Server: delivers a message to a consumer; its content follows. */
     record Deliver(String consumerTag, long deliveryTag, boolean isRedelivered, String exchange, String routingKey)
             implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 60;
-
         static Deliver read(MethodReader in) {
             String consumerTag = in.shortString();
             long deliveryTag = in.longLong();
@@ -234,11 +175,6 @@ public sealed interface BasicMethod extends Method {
             String exchange = in.shortString();
             String routingKey = in.shortString();
             return new Deliver(consumerTag, deliveryTag, (bits & 1) != 0, exchange, routingKey);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -253,18 +189,11 @@ public sealed interface BasicMethod extends Method {
 
     /** Client: asks for one message of a queue. */
     record Get(String queue, boolean isNoAck) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 70;
-
         static Get read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
             int bits = in.octet();
             return new Get(queue, (bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -283,8 +212,6 @@ public sealed interface BasicMethod extends Method {
     /** Server: delivers the message that the client asked for; its content follows. */
     record GetOk(long deliveryTag, boolean isRedelivered, String exchange, String routingKey, int messageCount)
             implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 71;
-
         static GetOk read(MethodReader in) {
             long deliveryTag = in.longLong();
             int bits = in.octet();
@@ -292,11 +219,6 @@ public sealed interface BasicMethod extends Method {
             String routingKey = in.shortString();
             int messageCount = in.longInt();
             return new GetOk(deliveryTag, (bits & 1) != 0, exchange, routingKey, messageCount);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -311,16 +233,9 @@ public sealed interface BasicMethod extends Method {
 
     /** Server: the queue has no message. */
     record GetEmpty() implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 72;
-
         static GetEmpty read(MethodReader in) {
             in.shortString();
             return new GetEmpty();
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -331,17 +246,10 @@ public sealed interface BasicMethod extends Method {
 
     /** Client: acknowledges deliveries. Server: confirms publishes. */
     record Ack(long deliveryTag, boolean isMultiple) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 80;
-
         static Ack read(MethodReader in) {
             long deliveryTag = in.longLong();
             int bits = in.octet();
             return new Ack(deliveryTag, (bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -358,17 +266,10 @@ public sealed interface BasicMethod extends Method {
 
     /** Client: rejects one delivery. */
     record Reject(long deliveryTag, boolean isRequeue) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 90;
-
         static Reject read(MethodReader in) {
             long deliveryTag = in.longLong();
             int bits = in.octet();
             return new Reject(deliveryTag, (bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -385,16 +286,9 @@ public sealed interface BasicMethod extends Method {
 
     /** Client: requeues all unsettled deliveries; there is no answer. */
     record RecoverAsync(boolean isRequeue) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 100;
-
         static RecoverAsync read(MethodReader in) {
             int bits = in.octet();
             return new RecoverAsync((bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -410,16 +304,9 @@ public sealed interface BasicMethod extends Method {
 
     /** Client: requeues all unsettled deliveries. */
     record Recover(boolean isRequeue) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 110;
-
         static Recover read(MethodReader in) {
             int bits = in.octet();
             return new Recover((bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -434,31 +321,14 @@ public sealed interface BasicMethod extends Method {
     }
 
     /** Server: the unsettled deliveries are requeued. */
-    record RecoverOk() implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 111;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record RecoverOk() implements BasicMethod {}
 
     /** Client: rejects deliveries. Server: refuses publishes. */
     record Nack(long deliveryTag, boolean isMultiple, boolean isRequeue) implements BasicMethod {
-        static final int ID = (CLASS_ID << 16) | 120;
-
         static Nack read(MethodReader in) {
             long deliveryTag = in.longLong();
             int bits = in.octet();
             return new Nack(deliveryTag, (bits & 1) != 0, (bits & 2) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override

@@ -8,16 +8,9 @@ public sealed interface ChannelMethod extends Method {
 
     /** Client: opens a channel. */
     record Open() implements ChannelMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Open read(MethodReader in) {
             in.shortString();
             return new Open();
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -33,16 +26,9 @@ public sealed interface ChannelMethod extends Method {
 
     /** Server: the channel is open. */
     record OpenOk() implements ChannelMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
         static OpenOk read(MethodReader in) {
             in.longString();
             return new OpenOk();
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -53,16 +39,9 @@ public sealed interface ChannelMethod extends Method {
 
     /** Client or server: stops or starts the flow of messages. */
     record Flow(boolean isActive) implements ChannelMethod {
-        static final int ID = (CLASS_ID << 16) | 20;
-
         static Flow read(MethodReader in) {
             int bits = in.octet();
             return new Flow((bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -78,16 +57,9 @@ public sealed interface ChannelMethod extends Method {
 
     /** The answer to a flow. */
     record FlowOk(boolean isActive) implements ChannelMethod {
-        static final int ID = (CLASS_ID << 16) | 21;
-
         static FlowOk read(MethodReader in) {
             int bits = in.octet();
             return new FlowOk((bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -103,19 +75,12 @@ public sealed interface ChannelMethod extends Method {
 
     /** Client or server: closes the channel. */
     record Close(int replyCode, String replyText, int failedClassId, int failedMethodId) implements ChannelMethod {
-        static final int ID = (CLASS_ID << 16) | 40;
-
         static Close read(MethodReader in) {
             int replyCode = in.shortInt();
             String replyText = in.shortString();
             int failedClassId = in.shortInt();
             int failedMethodId = in.shortInt();
             return new Close(replyCode, replyText, failedClassId, failedMethodId);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -134,16 +99,6 @@ public sealed interface ChannelMethod extends Method {
 
     /** The answer to a close. */
     record CloseOk() implements ChannelMethod {
-        static final int ID = (CLASS_ID << 16) | 41;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-
         @Override
         public void accept(MethodVisitor visitor) {
             visitor.onChannelCloseOk(this);

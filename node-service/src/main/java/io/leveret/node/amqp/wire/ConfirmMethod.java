@@ -8,16 +8,9 @@ public sealed interface ConfirmMethod extends Method {
 
     /** Client: enters confirm mode. */
     record Select(boolean isNoWait) implements ConfirmMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Select read(MethodReader in) {
             int bits = in.octet();
             return new Select((bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -32,15 +25,5 @@ public sealed interface ConfirmMethod extends Method {
     }
 
     /** Server: the channel is in confirm mode. */
-    record SelectOk() implements ConfirmMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record SelectOk() implements ConfirmMethod {}
 }

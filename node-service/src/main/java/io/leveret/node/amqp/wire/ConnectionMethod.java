@@ -16,8 +16,6 @@ public sealed interface ConnectionMethod extends Method {
             byte[] mechanisms,
             byte[] locales)
             implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Start read(MethodReader in) {
             int versionMajor = in.octet();
             int versionMinor = in.octet();
@@ -25,11 +23,6 @@ public sealed interface ConnectionMethod extends Method {
             byte[] mechanisms = in.longString();
             byte[] locales = in.longString();
             return new Start(versionMajor, versionMinor, serverProperties, mechanisms, locales);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -45,19 +38,12 @@ public sealed interface ConnectionMethod extends Method {
     /** Client: its properties, the chosen mechanism and the credentials. */
     record StartOk(Map<String, @Nullable Object> clientProperties, String mechanism, byte[] response, String locale)
             implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
         static StartOk read(MethodReader in) {
             Map<String, @Nullable Object> clientProperties = in.table();
             String mechanism = in.shortString();
             byte[] response = in.longString();
             String locale = in.shortString();
             return new StartOk(clientProperties, mechanism, response, locale);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -71,16 +57,9 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Server: a further challenge of the mechanism. */
     record Secure(byte[] challenge) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 20;
-
         static Secure read(MethodReader in) {
             byte[] challenge = in.longString();
             return new Secure(challenge);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -91,16 +70,9 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Client: the response to a challenge. */
     record SecureOk(byte[] response) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 21;
-
         static SecureOk read(MethodReader in) {
             byte[] response = in.longString();
             return new SecureOk(response);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -111,18 +83,11 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Server: the limits that it offers. */
     record Tune(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 30;
-
         static Tune read(MethodReader in) {
             int channelMax = in.shortInt();
             int frameMax = in.longInt();
             int heartbeat = in.shortInt();
             return new Tune(channelMax, frameMax, heartbeat);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -135,18 +100,11 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Client: the limits that it has chosen. */
     record TuneOk(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 31;
-
         static TuneOk read(MethodReader in) {
             int channelMax = in.shortInt();
             int frameMax = in.longInt();
             int heartbeat = in.shortInt();
             return new TuneOk(channelMax, frameMax, heartbeat);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -159,18 +117,11 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Client: opens a vhost. */
     record Open(String virtualHost) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 40;
-
         static Open read(MethodReader in) {
             String virtualHost = in.shortString();
             in.shortString();
             in.octet();
             return new Open(virtualHost);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -183,16 +134,9 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Server: the connection is open. */
     record OpenOk() implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 41;
-
         static OpenOk read(MethodReader in) {
             in.shortString();
             return new OpenOk();
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -203,19 +147,12 @@ public sealed interface ConnectionMethod extends Method {
 
     /** Client or server: closes the connection. */
     record Close(int replyCode, String replyText, int failedClassId, int failedMethodId) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 50;
-
         static Close read(MethodReader in) {
             int replyCode = in.shortInt();
             String replyText = in.shortString();
             int failedClassId = in.shortInt();
             int failedMethodId = in.shortInt();
             return new Close(replyCode, replyText, failedClassId, failedMethodId);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -228,30 +165,13 @@ public sealed interface ConnectionMethod extends Method {
     }
 
     /** The answer to a close. */
-    record CloseOk() implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 51;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record CloseOk() implements ConnectionMethod {}
 
     /** Server: an alarm blocks the connection. */
     record Blocked(String reason) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 60;
-
         static Blocked read(MethodReader in) {
             String reason = in.shortString();
             return new Blocked(reason);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -261,31 +181,14 @@ public sealed interface ConnectionMethod extends Method {
     }
 
     /** Server: the alarm is cleared. */
-    record Unblocked() implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 61;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record Unblocked() implements ConnectionMethod {}
 
     /** Client: renews its credentials. */
     record UpdateSecret(byte[] newSecret, String reason) implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 70;
-
         static UpdateSecret read(MethodReader in) {
             byte[] newSecret = in.longString();
             String reason = in.shortString();
             return new UpdateSecret(newSecret, reason);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -296,15 +199,5 @@ public sealed interface ConnectionMethod extends Method {
     }
 
     /** Server: the credentials are renewed. */
-    record UpdateSecretOk() implements ConnectionMethod {
-        static final int ID = (CLASS_ID << 16) | 71;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record UpdateSecretOk() implements ConnectionMethod {}
 }

@@ -19,8 +19,6 @@ public sealed interface ExchangeMethod extends Method {
             boolean isNoWait,
             Map<String, @Nullable Object> arguments)
             implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Declare read(MethodReader in) {
             in.shortInt();
             String exchange = in.shortString();
@@ -39,11 +37,6 @@ public sealed interface ExchangeMethod extends Method {
         }
 
         @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
         public void write(ByteBuf out) {
             out.writeShort(0);
             Fields.writeShortString(out, exchange);
@@ -59,32 +52,15 @@ public sealed interface ExchangeMethod extends Method {
     }
 
     /** Server: the exchange exists. */
-    record DeclareOk() implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record DeclareOk() implements ExchangeMethod {}
 
     /** Client: deletes an exchange. */
     record Delete(String exchange, boolean isIfUnused, boolean isNoWait) implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 20;
-
         static Delete read(MethodReader in) {
             in.shortInt();
             String exchange = in.shortString();
             int bits = in.octet();
             return new Delete(exchange, (bits & 1) != 0, (bits & 2) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -101,17 +77,7 @@ public sealed interface ExchangeMethod extends Method {
     }
 
     /** Server: the exchange is deleted. */
-    record DeleteOk() implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 21;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record DeleteOk() implements ExchangeMethod {}
 
     /** Client: binds an exchange to another. */
     record Bind(
@@ -121,8 +87,6 @@ public sealed interface ExchangeMethod extends Method {
             boolean isNoWait,
             Map<String, @Nullable Object> arguments)
             implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 30;
-
         static Bind read(MethodReader in) {
             in.shortInt();
             String destination = in.shortString();
@@ -131,11 +95,6 @@ public sealed interface ExchangeMethod extends Method {
             int bits = in.octet();
             Map<String, @Nullable Object> arguments = in.table();
             return new Bind(destination, source, routingKey, (bits & 1) != 0, arguments);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -155,17 +114,7 @@ public sealed interface ExchangeMethod extends Method {
     }
 
     /** Server: the exchanges are bound. */
-    record BindOk() implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 31;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record BindOk() implements ExchangeMethod {}
 
     /** Client: removes a binding between exchanges. */
     record Unbind(
@@ -175,8 +124,6 @@ public sealed interface ExchangeMethod extends Method {
             boolean isNoWait,
             Map<String, @Nullable Object> arguments)
             implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 40;
-
         static Unbind read(MethodReader in) {
             in.shortInt();
             String destination = in.shortString();
@@ -185,11 +132,6 @@ public sealed interface ExchangeMethod extends Method {
             int bits = in.octet();
             Map<String, @Nullable Object> arguments = in.table();
             return new Unbind(destination, source, routingKey, (bits & 1) != 0, arguments);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -209,15 +151,5 @@ public sealed interface ExchangeMethod extends Method {
     }
 
     /** Server: the binding is removed. */
-    record UnbindOk() implements ExchangeMethod {
-        static final int ID = (CLASS_ID << 16) | 51;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record UnbindOk() implements ExchangeMethod {}
 }

@@ -14,10 +14,12 @@ public sealed interface Method
                 TxMethod,
                 ReplicationMethod {
     /** Class id in the high 16 bits, method id in the low ones. */
-    int id();
+    default int id() {
+        return Methods.id(getClass());
+    }
 
-    /** The arguments, without class and method id. */
-    void write(ByteBuf out);
+    /** Writes the arguments, if the method has any. */
+    default void write(ByteBuf out) {}
 
     /** Calls the visitor's method for this AMQP method. */
     default void accept(MethodVisitor visitor) {

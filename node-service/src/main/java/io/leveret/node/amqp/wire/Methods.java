@@ -1,153 +1,135 @@
 package io.leveret.node.amqp.wire;
 
-/** Creates the record of a method from its class id, its method id and its arguments. */
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The table of all methods: the id, the record and the reader of each. Any thread. */
 final class Methods {
+    private static final IntObjectMap<AmqpClass> CLASSES = new IntObjectHashMap<>();
+    private static final Map<Class<?>, Integer> IDS = new IdentityHashMap<>();
+
+    static {
+        sessions();
+        topology();
+        messages();
+    }
+
     private Methods() {}
 
     /** @throws AmqpException when there is no such method, or a field is malformed */
     static Method read(int classId, int methodId, MethodReader in) {
-        int id = (classId << 16) | methodId;
-        return switch (classId) {
-            case BasicMethod.CLASS_ID -> readBasic(id, in);
-            case QueueMethod.CLASS_ID -> readQueue(id, in);
-            case ExchangeMethod.CLASS_ID -> readExchange(id, in);
-            case ChannelMethod.CLASS_ID -> readChannel(id, in);
-            case ConnectionMethod.CLASS_ID -> readConnection(id, in);
-            case AccessMethod.CLASS_ID -> readAccess(id, in);
-            case ConfirmMethod.CLASS_ID -> readConfirm(id, in);
-            case TxMethod.CLASS_ID -> readTx(id);
-            case ReplicationMethod.CLASS_ID -> readReplication(id, in);
-            default -> throw unknown(id);
-        };
-    }
-
-    private static BasicMethod readBasic(int id, MethodReader in) {
-        return switch (id) {
-            case BasicMethod.Qos.ID -> BasicMethod.Qos.read(in);
-            case BasicMethod.QosOk.ID -> new BasicMethod.QosOk();
-            case BasicMethod.Consume.ID -> BasicMethod.Consume.read(in);
-            case BasicMethod.ConsumeOk.ID -> BasicMethod.ConsumeOk.read(in);
-            case BasicMethod.Cancel.ID -> BasicMethod.Cancel.read(in);
-            case BasicMethod.CancelOk.ID -> BasicMethod.CancelOk.read(in);
-            case BasicMethod.Publish.ID -> BasicMethod.Publish.read(in);
-            case BasicMethod.Return.ID -> BasicMethod.Return.read(in);
-            case BasicMethod.Deliver.ID -> BasicMethod.Deliver.read(in);
-            case BasicMethod.Get.ID -> BasicMethod.Get.read(in);
-            case BasicMethod.GetOk.ID -> BasicMethod.GetOk.read(in);
-            case BasicMethod.GetEmpty.ID -> BasicMethod.GetEmpty.read(in);
-            case BasicMethod.Ack.ID -> BasicMethod.Ack.read(in);
-            case BasicMethod.Reject.ID -> BasicMethod.Reject.read(in);
-            case BasicMethod.RecoverAsync.ID -> BasicMethod.RecoverAsync.read(in);
-            case BasicMethod.Recover.ID -> BasicMethod.Recover.read(in);
-            case BasicMethod.RecoverOk.ID -> new BasicMethod.RecoverOk();
-            case BasicMethod.Nack.ID -> BasicMethod.Nack.read(in);
-            default -> throw unknown(id);
-        };
-    }
-
-    private static QueueMethod readQueue(int id, MethodReader in) {
-        return switch (id) {
-            case QueueMethod.Declare.ID -> QueueMethod.Declare.read(in);
-            case QueueMethod.DeclareOk.ID -> QueueMethod.DeclareOk.read(in);
-            case QueueMethod.Bind.ID -> QueueMethod.Bind.read(in);
-            case QueueMethod.BindOk.ID -> new QueueMethod.BindOk();
-            case QueueMethod.Purge.ID -> QueueMethod.Purge.read(in);
-            case QueueMethod.PurgeOk.ID -> QueueMethod.PurgeOk.read(in);
-            case QueueMethod.Delete.ID -> QueueMethod.Delete.read(in);
-            case QueueMethod.DeleteOk.ID -> QueueMethod.DeleteOk.read(in);
-            case QueueMethod.Unbind.ID -> QueueMethod.Unbind.read(in);
-            case QueueMethod.UnbindOk.ID -> new QueueMethod.UnbindOk();
-            default -> throw unknown(id);
-        };
-    }
-
-    private static ExchangeMethod readExchange(int id, MethodReader in) {
-        return switch (id) {
-            case ExchangeMethod.Declare.ID -> ExchangeMethod.Declare.read(in);
-            case ExchangeMethod.DeclareOk.ID -> new ExchangeMethod.DeclareOk();
-            case ExchangeMethod.Delete.ID -> ExchangeMethod.Delete.read(in);
-            case ExchangeMethod.DeleteOk.ID -> new ExchangeMethod.DeleteOk();
-            case ExchangeMethod.Bind.ID -> ExchangeMethod.Bind.read(in);
-            case ExchangeMethod.BindOk.ID -> new ExchangeMethod.BindOk();
-            case ExchangeMethod.Unbind.ID -> ExchangeMethod.Unbind.read(in);
-            case ExchangeMethod.UnbindOk.ID -> new ExchangeMethod.UnbindOk();
-            default -> throw unknown(id);
-        };
-    }
-
-    private static ChannelMethod readChannel(int id, MethodReader in) {
-        return switch (id) {
-            case ChannelMethod.Open.ID -> ChannelMethod.Open.read(in);
-            case ChannelMethod.OpenOk.ID -> ChannelMethod.OpenOk.read(in);
-            case ChannelMethod.Flow.ID -> ChannelMethod.Flow.read(in);
-            case ChannelMethod.FlowOk.ID -> ChannelMethod.FlowOk.read(in);
-            case ChannelMethod.Close.ID -> ChannelMethod.Close.read(in);
-            case ChannelMethod.CloseOk.ID -> new ChannelMethod.CloseOk();
-            default -> throw unknown(id);
-        };
-    }
-
-    private static ConnectionMethod readConnection(int id, MethodReader in) {
-        return switch (id) {
-            case ConnectionMethod.Start.ID -> ConnectionMethod.Start.read(in);
-            case ConnectionMethod.StartOk.ID -> ConnectionMethod.StartOk.read(in);
-            case ConnectionMethod.Secure.ID -> ConnectionMethod.Secure.read(in);
-            case ConnectionMethod.SecureOk.ID -> ConnectionMethod.SecureOk.read(in);
-            case ConnectionMethod.Tune.ID -> ConnectionMethod.Tune.read(in);
-            case ConnectionMethod.TuneOk.ID -> ConnectionMethod.TuneOk.read(in);
-            case ConnectionMethod.Open.ID -> ConnectionMethod.Open.read(in);
-            case ConnectionMethod.OpenOk.ID -> ConnectionMethod.OpenOk.read(in);
-            case ConnectionMethod.Close.ID -> ConnectionMethod.Close.read(in);
-            case ConnectionMethod.CloseOk.ID -> new ConnectionMethod.CloseOk();
-            case ConnectionMethod.Blocked.ID -> ConnectionMethod.Blocked.read(in);
-            case ConnectionMethod.Unblocked.ID -> new ConnectionMethod.Unblocked();
-            case ConnectionMethod.UpdateSecret.ID -> ConnectionMethod.UpdateSecret.read(in);
-            case ConnectionMethod.UpdateSecretOk.ID -> new ConnectionMethod.UpdateSecretOk();
-            default -> throw unknown(id);
-        };
-    }
-
-    private static AccessMethod readAccess(int id, MethodReader in) {
-        return switch (id) {
-            case AccessMethod.Request.ID -> AccessMethod.Request.read(in);
-            case AccessMethod.RequestOk.ID -> new AccessMethod.RequestOk(in.shortInt());
-            default -> throw unknown(id);
-        };
-    }
-
-    private static ConfirmMethod readConfirm(int id, MethodReader in) {
-        return switch (id) {
-            case ConfirmMethod.Select.ID -> ConfirmMethod.Select.read(in);
-            case ConfirmMethod.SelectOk.ID -> new ConfirmMethod.SelectOk();
-            default -> throw unknown(id);
-        };
-    }
-
-    private static TxMethod readTx(int id) {
-        return switch (id) {
-            case TxMethod.Select.ID -> new TxMethod.Select();
-            case TxMethod.SelectOk.ID -> new TxMethod.SelectOk();
-            case TxMethod.Commit.ID -> new TxMethod.Commit();
-            case TxMethod.CommitOk.ID -> new TxMethod.CommitOk();
-            case TxMethod.Rollback.ID -> new TxMethod.Rollback();
-            case TxMethod.RollbackOk.ID -> new TxMethod.RollbackOk();
-            default -> throw unknown(id);
-        };
-    }
-
-    private static ReplicationMethod readReplication(int id, MethodReader in) {
-        if (id != ReplicationMethod.ID) {
-            throw unknown(id);
+        AmqpClass methods = CLASSES.get(classId);
+        Function<MethodReader, ? extends Method> reader = methods == null ? null : methods.readers.get(methodId);
+        if (reader == null) {
+            throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "unknown method " + classId + "." + methodId)
+                    .at(classId, methodId);
         }
-        return ReplicationMethod.read(in);
+        return reader.apply(in);
     }
 
-    private static AmqpException unknown(int id) {
-        return new AmqpException(
-                AmqpException.Scope.CONNECTION,
-                ReplyCode.NOT_IMPLEMENTED,
-                "unknown method " + (id >>> 16) + "." + (id & 0xffff),
-                id >>> 16,
-                id & 0xffff);
+    /** See {@link Method#id}. */
+    static int id(Class<? extends Method> type) {
+        return Objects.requireNonNull(IDS.get(type));
+    }
+
+    private static void sessions() {
+        amqpClass(ConnectionMethod.CLASS_ID)
+                .with(10, ConnectionMethod.Start.class, ConnectionMethod.Start::read)
+                .with(11, ConnectionMethod.StartOk.class, ConnectionMethod.StartOk::read)
+                .with(20, ConnectionMethod.Secure.class, ConnectionMethod.Secure::read)
+                .with(21, ConnectionMethod.SecureOk.class, ConnectionMethod.SecureOk::read)
+                .with(30, ConnectionMethod.Tune.class, ConnectionMethod.Tune::read)
+                .with(31, ConnectionMethod.TuneOk.class, ConnectionMethod.TuneOk::read)
+                .with(40, ConnectionMethod.Open.class, ConnectionMethod.Open::read)
+                .with(41, ConnectionMethod.OpenOk.class, ConnectionMethod.OpenOk::read)
+                .with(50, ConnectionMethod.Close.class, ConnectionMethod.Close::read)
+                .with(51, ConnectionMethod.CloseOk.class, in -> new ConnectionMethod.CloseOk())
+                .with(60, ConnectionMethod.Blocked.class, ConnectionMethod.Blocked::read)
+                .with(61, ConnectionMethod.Unblocked.class, in -> new ConnectionMethod.Unblocked())
+                .with(70, ConnectionMethod.UpdateSecret.class, ConnectionMethod.UpdateSecret::read)
+                .with(71, ConnectionMethod.UpdateSecretOk.class, in -> new ConnectionMethod.UpdateSecretOk());
+        amqpClass(ChannelMethod.CLASS_ID)
+                .with(10, ChannelMethod.Open.class, ChannelMethod.Open::read)
+                .with(11, ChannelMethod.OpenOk.class, ChannelMethod.OpenOk::read)
+                .with(20, ChannelMethod.Flow.class, ChannelMethod.Flow::read)
+                .with(21, ChannelMethod.FlowOk.class, ChannelMethod.FlowOk::read)
+                .with(40, ChannelMethod.Close.class, ChannelMethod.Close::read)
+                .with(41, ChannelMethod.CloseOk.class, in -> new ChannelMethod.CloseOk());
+        amqpClass(AccessMethod.CLASS_ID)
+                .with(10, AccessMethod.Request.class, AccessMethod.Request::read)
+                .with(11, AccessMethod.RequestOk.class, in -> new AccessMethod.RequestOk(in.shortInt()));
+    }
+
+    private static void topology() {
+        amqpClass(ExchangeMethod.CLASS_ID)
+                .with(10, ExchangeMethod.Declare.class, ExchangeMethod.Declare::read)
+                .with(11, ExchangeMethod.DeclareOk.class, in -> new ExchangeMethod.DeclareOk())
+                .with(20, ExchangeMethod.Delete.class, ExchangeMethod.Delete::read)
+                .with(21, ExchangeMethod.DeleteOk.class, in -> new ExchangeMethod.DeleteOk())
+                .with(30, ExchangeMethod.Bind.class, ExchangeMethod.Bind::read)
+                .with(31, ExchangeMethod.BindOk.class, in -> new ExchangeMethod.BindOk())
+                .with(40, ExchangeMethod.Unbind.class, ExchangeMethod.Unbind::read)
+                .with(51, ExchangeMethod.UnbindOk.class, in -> new ExchangeMethod.UnbindOk());
+        amqpClass(QueueMethod.CLASS_ID)
+                .with(10, QueueMethod.Declare.class, QueueMethod.Declare::read)
+                .with(11, QueueMethod.DeclareOk.class, QueueMethod.DeclareOk::read)
+                .with(20, QueueMethod.Bind.class, QueueMethod.Bind::read)
+                .with(21, QueueMethod.BindOk.class, in -> new QueueMethod.BindOk())
+                .with(30, QueueMethod.Purge.class, QueueMethod.Purge::read)
+                .with(31, QueueMethod.PurgeOk.class, QueueMethod.PurgeOk::read)
+                .with(40, QueueMethod.Delete.class, QueueMethod.Delete::read)
+                .with(41, QueueMethod.DeleteOk.class, QueueMethod.DeleteOk::read)
+                .with(50, QueueMethod.Unbind.class, QueueMethod.Unbind::read)
+                .with(51, QueueMethod.UnbindOk.class, in -> new QueueMethod.UnbindOk());
+    }
+
+    private static void messages() {
+        amqpClass(BasicMethod.CLASS_ID)
+                .with(10, BasicMethod.Qos.class, BasicMethod.Qos::read)
+                .with(11, BasicMethod.QosOk.class, in -> new BasicMethod.QosOk())
+                .with(20, BasicMethod.Consume.class, BasicMethod.Consume::read)
+                .with(21, BasicMethod.ConsumeOk.class, BasicMethod.ConsumeOk::read)
+                .with(30, BasicMethod.Cancel.class, BasicMethod.Cancel::read)
+                .with(31, BasicMethod.CancelOk.class, BasicMethod.CancelOk::read)
+                .with(40, BasicMethod.Publish.class, BasicMethod.Publish::read)
+                .with(50, BasicMethod.Return.class, BasicMethod.Return::read)
+                .with(60, BasicMethod.Deliver.class, BasicMethod.Deliver::read)
+                .with(70, BasicMethod.Get.class, BasicMethod.Get::read)
+                .with(71, BasicMethod.GetOk.class, BasicMethod.GetOk::read)
+                .with(72, BasicMethod.GetEmpty.class, BasicMethod.GetEmpty::read)
+                .with(80, BasicMethod.Ack.class, BasicMethod.Ack::read)
+                .with(90, BasicMethod.Reject.class, BasicMethod.Reject::read)
+                .with(100, BasicMethod.RecoverAsync.class, BasicMethod.RecoverAsync::read)
+                .with(110, BasicMethod.Recover.class, BasicMethod.Recover::read)
+                .with(111, BasicMethod.RecoverOk.class, in -> new BasicMethod.RecoverOk())
+                .with(120, BasicMethod.Nack.class, BasicMethod.Nack::read);
+        amqpClass(ConfirmMethod.CLASS_ID)
+                .with(10, ConfirmMethod.Select.class, ConfirmMethod.Select::read)
+                .with(11, ConfirmMethod.SelectOk.class, in -> new ConfirmMethod.SelectOk());
+        amqpClass(TxMethod.CLASS_ID)
+                .with(10, TxMethod.Select.class, in -> new TxMethod.Select())
+                .with(11, TxMethod.SelectOk.class, in -> new TxMethod.SelectOk())
+                .with(20, TxMethod.Commit.class, in -> new TxMethod.Commit())
+                .with(21, TxMethod.CommitOk.class, in -> new TxMethod.CommitOk())
+                .with(30, TxMethod.Rollback.class, in -> new TxMethod.Rollback())
+                .with(31, TxMethod.RollbackOk.class, in -> new TxMethod.RollbackOk());
+        amqpClass(ReplicationMethod.CLASS_ID).with(10, ReplicationMethod.class, ReplicationMethod::read);
+    }
+
+    private static AmqpClass amqpClass(int classId) {
+        return CLASSES.computeIfAbsent(classId, id -> new AmqpClass(id, new IntObjectHashMap<>()));
+    }
+
+    /** @param readers by method id */
+    private record AmqpClass(int id, IntObjectMap<Function<MethodReader, ? extends Method>> readers) {
+        <M extends Method> AmqpClass with(int methodId, Class<M> type, Function<MethodReader, M> reader) {
+            readers.put(methodId, reader);
+            IDS.put(type, id << 16 | methodId);
+            return this;
+        }
     }
 }

@@ -18,8 +18,6 @@ public sealed interface QueueMethod extends Method {
             boolean isNoWait,
             Map<String, @Nullable Object> arguments)
             implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
         static Declare read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
@@ -33,11 +31,6 @@ public sealed interface QueueMethod extends Method {
                     (bits & 8) != 0,
                     (bits & 16) != 0,
                     arguments);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -56,18 +49,11 @@ public sealed interface QueueMethod extends Method {
 
     /** Server: the queue exists. */
     record DeclareOk(String queue, int messageCount, int consumerCount) implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
         static DeclareOk read(MethodReader in) {
             String queue = in.shortString();
             int messageCount = in.longInt();
             int consumerCount = in.longInt();
             return new DeclareOk(queue, messageCount, consumerCount);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -82,8 +68,6 @@ public sealed interface QueueMethod extends Method {
     record Bind(
             String queue, String exchange, String routingKey, boolean isNoWait, Map<String, @Nullable Object> arguments)
             implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 20;
-
         static Bind read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
@@ -92,11 +76,6 @@ public sealed interface QueueMethod extends Method {
             int bits = in.octet();
             Map<String, @Nullable Object> arguments = in.table();
             return new Bind(queue, exchange, routingKey, (bits & 1) != 0, arguments);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -116,32 +95,15 @@ public sealed interface QueueMethod extends Method {
     }
 
     /** Server: the queue is bound. */
-    record BindOk() implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 21;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record BindOk() implements QueueMethod {}
 
     /** Client: removes the ready messages of a queue. */
     record Purge(String queue, boolean isNoWait) implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 30;
-
         static Purge read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
             int bits = in.octet();
             return new Purge(queue, (bits & 1) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -159,16 +121,9 @@ public sealed interface QueueMethod extends Method {
 
     /** Server: how many messages were removed. */
     record PurgeOk(int messageCount) implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 31;
-
         static PurgeOk read(MethodReader in) {
             int messageCount = in.longInt();
             return new PurgeOk(messageCount);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -179,18 +134,11 @@ public sealed interface QueueMethod extends Method {
 
     /** Client: deletes a queue. */
     record Delete(String queue, boolean isIfUnused, boolean isIfEmpty, boolean isNoWait) implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 40;
-
         static Delete read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
             int bits = in.octet();
             return new Delete(queue, (bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -208,16 +156,9 @@ public sealed interface QueueMethod extends Method {
 
     /** Server: how many messages were deleted with the queue. */
     record DeleteOk(int messageCount) implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 41;
-
         static DeleteOk read(MethodReader in) {
             int messageCount = in.longInt();
             return new DeleteOk(messageCount);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -229,8 +170,6 @@ public sealed interface QueueMethod extends Method {
     /** Client: removes a binding. */
     record Unbind(String queue, String exchange, String routingKey, Map<String, @Nullable Object> arguments)
             implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 50;
-
         static Unbind read(MethodReader in) {
             in.shortInt();
             String queue = in.shortString();
@@ -238,11 +177,6 @@ public sealed interface QueueMethod extends Method {
             String routingKey = in.shortString();
             Map<String, @Nullable Object> arguments = in.table();
             return new Unbind(queue, exchange, routingKey, arguments);
-        }
-
-        @Override
-        public int id() {
-            return ID;
         }
 
         @Override
@@ -261,15 +195,5 @@ public sealed interface QueueMethod extends Method {
     }
 
     /** Server: the binding is removed. */
-    record UnbindOk() implements QueueMethod {
-        static final int ID = (CLASS_ID << 16) | 51;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record UnbindOk() implements QueueMethod {}
 }

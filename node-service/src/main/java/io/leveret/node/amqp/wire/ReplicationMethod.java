@@ -11,7 +11,6 @@ import java.util.List;
  */
 public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method {
     static final int CLASS_ID = 0xF000;
-    static final int ID = (CLASS_ID << 16) | 10;
 
     /** A part fits into the smallest frame. */
     private static final int BYTES_MAX = 4000;
@@ -28,11 +27,6 @@ public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method 
 
     static ReplicationMethod read(MethodReader in) {
         return new ReplicationMethod((in.octet() & 1) != 0, in.longString());
-    }
-
-    @Override
-    public int id() {
-        return ID;
     }
 
     @Override

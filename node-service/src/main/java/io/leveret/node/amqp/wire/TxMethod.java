@@ -1,23 +1,11 @@
 package io.leveret.node.amqp.wire;
 
-import io.netty.buffer.ByteBuf;
-
 /** The methods of class tx. */
 public sealed interface TxMethod extends Method {
     int CLASS_ID = 90;
 
     /** Client: enters transaction mode. */
     record Select() implements TxMethod {
-        static final int ID = (CLASS_ID << 16) | 10;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-
         @Override
         public void accept(MethodVisitor visitor) {
             visitor.onTxSelect(this);
@@ -25,30 +13,10 @@ public sealed interface TxMethod extends Method {
     }
 
     /** Server: the channel is in transaction mode. */
-    record SelectOk() implements TxMethod {
-        static final int ID = (CLASS_ID << 16) | 11;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record SelectOk() implements TxMethod {}
 
     /** Client: commits the transaction. */
     record Commit() implements TxMethod {
-        static final int ID = (CLASS_ID << 16) | 20;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-
         @Override
         public void accept(MethodVisitor visitor) {
             visitor.onTxCommit(this);
@@ -56,30 +24,10 @@ public sealed interface TxMethod extends Method {
     }
 
     /** Server: the transaction is committed. */
-    record CommitOk() implements TxMethod {
-        static final int ID = (CLASS_ID << 16) | 21;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record CommitOk() implements TxMethod {}
 
     /** Client: rolls the transaction back. */
     record Rollback() implements TxMethod {
-        static final int ID = (CLASS_ID << 16) | 30;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-
         @Override
         public void accept(MethodVisitor visitor) {
             visitor.onTxRollback(this);
@@ -87,15 +35,5 @@ public sealed interface TxMethod extends Method {
     }
 
     /** Server: the transaction is rolled back. */
-    record RollbackOk() implements TxMethod {
-        static final int ID = (CLASS_ID << 16) | 31;
-
-        @Override
-        public int id() {
-            return ID;
-        }
-
-        @Override
-        public void write(ByteBuf out) {}
-    }
+    record RollbackOk() implements TxMethod {}
 }
