@@ -5,7 +5,6 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -15,11 +14,9 @@ import java.util.Map;
  * @param vhost where its objects go; empty for the whole cluster
  */
 record DefinitionsUpload(String vhost, Map<String, Object> definitions) {
-    /** The imports that the nodes are making. Those of release 0.2.0 do not tell. */
+    /** The imports that the nodes are making. */
     static List<ImportProgress> underWay(BrokerQueries queries) {
-        return queries.find(ControlPath.of("imports"), ImportProgress[].class)
-                .map(Arrays::asList)
-                .orElse(List.of());
+        return queries.list(ControlPath.of("imports"), ImportProgress.class);
     }
 
     /** Asks what an import would do. That is no change, so the history does not have it. */

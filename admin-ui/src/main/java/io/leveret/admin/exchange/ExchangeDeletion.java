@@ -87,7 +87,7 @@ class ExchangeDeletion {
 
     private Bindings bindings(String vhost, String name) {
         ControlPath path = ExchangeMutations.path(vhost, name);
-        BindingPage from = OutgoingBindings.page(queries, path, "", 1);
+        BindingPage from = queries.get(ExchangeMutations.outgoing(path, "", 1), BindingPage.class);
         // One that leads back to the exchange is in both lists.
         List<BindingView> to = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                 .filter(binding -> !binding.source().equals(name))

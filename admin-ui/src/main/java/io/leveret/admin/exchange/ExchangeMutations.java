@@ -15,6 +15,13 @@ final class ExchangeMutations {
         return ControlPath.of("exchanges", vhost, name);
     }
 
+    /** A page of the bindings from an exchange, whose destination or routing key has the text. There may be one for each queue. */
+    static ControlPath outgoing(ControlPath exchange, String text, int page) {
+        return exchange.plus("bindings", "source", "page")
+                .with("page", Integer.toString(page))
+                .with("text", text);
+    }
+
     static Mutation declare(String vhost, String name, ExchangeDeclaration declaration) {
         return Mutation.put(KIND, vhost, name, path(vhost, name), declaration);
     }

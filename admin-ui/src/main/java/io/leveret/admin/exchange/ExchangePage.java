@@ -119,8 +119,9 @@ class ExchangePage {
     }
 
     private TableList<BindingRow> outgoing(ControlPath exchange, PageQuery query) {
-        BindingPage page = OutgoingBindings.page(
-                queries, exchange, query.value("bound"), TableList.number(query.value("page"), 1));
+        BindingPage page = queries.get(
+                ExchangeMutations.outgoing(exchange, query.value("bound"), TableList.number(query.value("page"), 1)),
+                BindingPage.class);
         return TableList.cutElsewhere(
                 page.bindings().stream().map(BindingRow::to).toList(),
                 page.total(),

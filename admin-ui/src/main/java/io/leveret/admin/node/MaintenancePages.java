@@ -10,7 +10,6 @@ import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.MaintenanceView;
 import io.leveret.model.view.NodeView;
 import java.util.List;
-import java.util.Optional;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -35,13 +34,10 @@ class MaintenancePages {
     /** @param drain the node about which the page asks, before it is drained */
     @GetMapping("/maintenance")
     String page(@RequestParam(defaultValue = "") String drain, Model model) {
-        Optional<JsonNode> told = queries.find(ControlPath.of("maintenance"), JsonNode.class);
+        JsonNode told = queries.get(ControlPath.of("maintenance"), JsonNode.class);
         List<MaintenanceRow> rows = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
                 .map(node -> new MaintenanceRow(
-                        node,
-                        told.map(all -> all.get(node.name()))
-                                .map(one -> Json.view(one, MaintenanceView.class))
-                                .orElse(null)))
+                        node, told.has(node.name()) ? Json.view(told.get(node.name()), MaintenanceView.class) : null))
                 .toList();
         List<MaintenanceRow> serving =
                 rows.stream().filter(MaintenanceRow::isServing).toList();

@@ -105,7 +105,7 @@ class NodeApi {
         return List.of();
     }
 
-    /** Only a flag that is off is a change. Nodes of release 0.2.0 have none, and lack the path. */
+    /** Only a flag that is off is a change. */
     @PutMapping("/feature-flags/{name}/enable")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> enable(@PathVariable String name) {

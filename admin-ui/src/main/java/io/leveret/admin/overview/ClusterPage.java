@@ -141,17 +141,11 @@ class ClusterPage {
     }
 
     private Confirmation beforeRebalancing(ClusterState cluster) {
-        String title = "Rebalance leaders?";
-        List<LeaderMoves> plan;
-        try {
-            plan = queries.list(ControlPath.of("rebalance", "queues"), LeaderMoves.class);
-        } catch (BrokerRefusedException older) {
-            return Confirmation.of(title, "The node cannot tell which leaders would move.", "Rebalance", "/cluster");
-        }
+        List<LeaderMoves> plan = queries.list(ControlPath.of("rebalance", "queues"), LeaderMoves.class);
         String leaders =
                 Formats.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
         return new Confirmation(
-                title,
+                "Rebalance leaders?",
                 List.of(leaders + " would move, each to a mirror in sync. No data is copied."),
                 plan.stream()
                         .map(moves -> cluster.shortName(moves.from()) + " → " + cluster.shortName(moves.to()) + ": "

@@ -81,7 +81,7 @@ final class PolicyDeletion {
         done(target, "is as it was before", flash);
     }
 
-    /** Null if the node cannot tell, as one of release 0.2.0. */
+    /** Null if the node refuses the preview, which must not keep a faulty policy from being deleted. */
     private static @Nullable PolicyPreview preview(Supplier<PolicyPreview> asking) {
         try {
             return asking.get();

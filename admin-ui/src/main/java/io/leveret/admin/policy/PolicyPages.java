@@ -165,7 +165,8 @@ class PolicyPages {
 
     private String page(Shown shown, PageFrame frame, HttpServletRequest request, Model model) {
         boolean isOperator = !shown.path().equals(POLICIES);
-        List<PolicyUsage> usage = isOperator ? List.of() : usage();
+        List<PolicyUsage> usage =
+                isOperator ? List.of() : queries.list(ControlPath.of(POLICIES, "usage"), PolicyUsage.class);
         List<PolicyRow> rows = queries.list(ControlPath.of(shown.path()), PolicyView.class).stream()
                 .filter(policy -> frame.shows(policy.vhost()))
                 .map(policy -> new PolicyRow(policy, usageOf(policy, usage), shown.path()))
@@ -207,14 +208,6 @@ class PolicyPages {
         question.put("vhost", form.vhost());
         question.put("name", form.name());
         return queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class);
-    }
-
-    private List<PolicyUsage> usage() {
-        try {
-            return queries.list(ControlPath.of(POLICIES, "usage"), PolicyUsage.class);
-        } catch (BrokerRefusedException older) {
-            return List.of();
-        }
     }
 
     private static @Nullable PolicyUsage usageOf(PolicyView policy, List<PolicyUsage> usage) {

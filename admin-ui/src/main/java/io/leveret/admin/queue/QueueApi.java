@@ -171,15 +171,15 @@ class QueueApi {
         List<QueueList.Key> keys =
                 query.isPageByNames() && !isInternal && !SampleWindows.areAskedBy(request) ? keys(isShown) : List.of();
         if (!keys.isEmpty()) {
-            return query.pageByNames(keys, page -> shown(queueList.freshRows(page), request));
+            return query.pageByNames(keys, page -> shown(queueList.rows(page), request));
         }
         List<QueueView> queues = queries.list(SampleWindows.of(request, listPath(request, path)), QueueView.class);
         return query.apply(shown(VhostFilter.in(queues, QueueView::vhost, isShown), request));
     }
 
-    /** The queues of these vhosts, in the order of the whole list; none when the node cannot tell the names alone. */
+    /** The queues of these vhosts, in the order of the whole list. */
     private List<QueueList.Key> keys(Predicate<String> isShown) {
-        return queueList.freshGroups().orElse(List.of()).stream()
+        return queueList.freshGroups().stream()
                 .filter(group ->
                         !group.isInternal() && isShown.test(group.example().vhost()))
                 .flatMap(group -> group.names().stream()

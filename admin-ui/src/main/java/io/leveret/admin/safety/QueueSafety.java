@@ -9,7 +9,6 @@ import io.leveret.model.view.ReplicationView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.SafetyView;
 import io.leveret.model.view.Verdict;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +49,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
 
     private static List<ReplicaView> recorded(QueueView queue) {
         ReplicationView replication = queue.replication();
-        return replication == null ? fromNames(queue) : replication.replicas();
+        return replication == null ? List.of() : replication.replicas();
     }
 
     /** The number of queues for which all this holds. */
@@ -198,38 +197,5 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** The number of copies in sync. A confirm waits for all of them. */
     public long inSync() {
         return replicas.stream().filter(ReplicaView::isInSync).count();
-    }
-
-    /** Builds the copies from the names of the nodes, when the answer has no replicas. */
-    private static List<ReplicaView> fromNames(QueueView queue) {
-        List<ReplicaView> replicas = new ArrayList<>();
-        String leader = queue.leader();
-        if (leader != null) {
-            replicas.add(new ReplicaView(
-                    leader,
-                    ReplicaView.LEADER,
-                    ReplicaView.State.LEADER,
-                    true,
-                    !"down".equals(queue.state()),
-                    null,
-                    null,
-                    null,
-                    null));
-        }
-        List<String> synced = queue.syncedMirrors() == null ? List.of() : queue.syncedMirrors();
-        for (String mirror : queue.mirrors() == null ? List.<String>of() : queue.mirrors()) {
-            boolean isInSync = synced.contains(mirror);
-            replicas.add(new ReplicaView(
-                    mirror,
-                    ReplicaView.MIRROR,
-                    isInSync ? ReplicaView.State.IN_SYNC : ReplicaView.State.NOT_SYNCHRONISED,
-                    isInSync,
-                    true,
-                    null,
-                    null,
-                    null,
-                    null));
-        }
-        return replicas;
     }
 }

@@ -51,7 +51,7 @@ class QueueListTest extends AdminTest {
                 .toList();
         assertThat(seen).map(CompletableFuture::join).containsOnly(3);
         assertThat(NODE.received())
-                .filteredOn(one -> one.target().equals("/queues"))
+                .filteredOn(one -> one.target().equals("/queue-list/groups"))
                 .hasSize(1);
         queues.clear();
     }

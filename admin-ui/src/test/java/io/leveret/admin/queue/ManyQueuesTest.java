@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The pages of a cluster with 10,000 queues. The other tests have a node that only knows whole lists. */
+/** The pages of a cluster with 10,000 queues. */
 class ManyQueuesTest extends AdminTest {
     private static final String GROUPS = "GET /queue-list/groups";
     private static final String VALUES = "GET /queue-list/values/ready";
@@ -78,8 +78,7 @@ class ManyQueuesTest extends AdminTest {
 
     @AfterEach
     void nobodyHasAskedForAWholeList() {
-        List.of(GROUPS, VALUES, ROWS, BINDINGS)
-                .forEach(path -> NODE.on(path, request -> FakeNode.refused(404, "Object Not Found", "Not Found")));
+        List.of(GROUPS, VALUES, ROWS, BINDINGS).forEach(NODE::off);
         assertThat(NODE.received())
                 .extracting(FakeNode.Received::target)
                 .doesNotContain("/queues", "/queues/%2F", "/overview", "/vhosts");

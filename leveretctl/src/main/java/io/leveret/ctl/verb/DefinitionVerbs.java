@@ -98,7 +98,7 @@ final class DefinitionVerbs {
         }
         if (call.isJson()) {
             call.print(answer.body().toString());
-        } else if (answer.body().isObject()) { // a node of an earlier version sends no report
+        } else {
             show(call, ControlClient.JSON.treeToValue(answer.body(), ImportReport.class));
         }
     }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Commands that stop the process of a node, or wait for it. They work on the machine or in the container of the node,
@@ -97,20 +98,14 @@ final class ProcessVerbs {
     }
 
     private static String toldPid(Call call) {
-        ControlClient.Answer answer = call.client().ask("GET", "/node/runtime", null);
-        if (answer.isMissing()) { // a node of release 0.2.0, which tells only while its broker runs
-            return call.client()
-                    .get(PercentEncoding.path("nodes", call.node()))
-                    .path("os_pid")
-                    .asString("");
-        }
-        String host = ControlClient.accepted(answer).body().path("host").asString("");
+        JsonNode runtime = call.client().get("/node/runtime");
+        String host = runtime.path("host").asString("");
         // In containers all nodes have the same process id, so this would stop the wrong one.
         if (!host.equals(RabbitMqSettings.hostName())) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
         }
-        return answer.body().path("pid").asString("");
+        return runtime.path("pid").asString("");
     }
 
     private static Optional<ProcessHandle> process(String pid) {
@@ -145,7 +140,7 @@ final class ProcessVerbs {
             if (process(pid).isEmpty()) {
                 throw CtlFailure.error(CtlFailure.UNAVAILABLE, "process_not_running");
             }
-            return isRunning(call);
+            return call.client().isRunning();
         });
         if (!isUp) {
             throw timedOut(call, seconds);
@@ -170,11 +165,4 @@ final class ProcessVerbs {
                 "Error: operation wait on node " + call.node() + " timed out. Timeout value used: " + seconds * 1000L);
     }
 
-    private static boolean isRunning(Call call) {
-        try {
-            return call.client().state().equals("running");
-        } catch (NodeUnreachable e) {
-            return false;
-        }
-    }
 }

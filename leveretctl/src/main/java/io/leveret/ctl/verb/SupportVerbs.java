@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
@@ -133,10 +132,7 @@ final class SupportVerbs {
         ObjectNode known = Texts.NODES.objectNode();
         LIMITS.stream().filter(node::has).forEach(name -> known.set(name, node.path(name)));
         ObjectNode applications = Texts.NODES.objectNode().set("rabbit", known);
-        ControlClient.Answer settings = call.client().ask("GET", "/node/settings", null);
-        if (!settings.isMissing()) { // a node of release 0.2.0 does not tell
-            applications.set("leveret", ControlClient.accepted(settings).body());
-        }
+        applications.set("leveret", call.client().get("/node/settings"));
         call.say("Application environment of node " + call.node() + " ...");
         call.tell(
                 applications.properties().stream()

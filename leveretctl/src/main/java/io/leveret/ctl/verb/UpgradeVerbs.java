@@ -135,13 +135,7 @@ final class UpgradeVerbs {
     }
 
     private static void setMaintenance(Call call, String method, String path) {
-        Answer answer = call.client().ask(method, path, null);
-        if (answer.isMissing()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "The version of this node has no maintenance mode. Stop it instead, which also transfers its queue leaders.");
-        }
-        ControlClient.accepted(answer);
+        ControlClient.accepted(call.client().ask(method, path, null));
     }
 
     private static void rebalance(Call call) {

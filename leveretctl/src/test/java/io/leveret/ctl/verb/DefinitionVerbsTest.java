@@ -29,7 +29,9 @@ class DefinitionVerbsTest extends CtlTest {
                         .status())
                 .isZero();
         String definitions = "POST /definitions?report=true {\"queues\":[{\"name\":\"a\\\\-b\"}]}";
-        answers.put(definitions.substring(0, definitions.indexOf(" {")), "204");
+        answers.put(
+                definitions.substring(0, definitions.indexOf(" {")),
+                "200 {\"imported\":true,\"counts\":{},\"objects\":[],\"omitted\":0}");
         Path file = Files.writeString(folder.resolve("a.json"), "\uFEFF{\"queues\": [{\"name\": \"a\\-b\"},]}");
         assertThat(run("import_definitions", file.toString()).status()).isZero();
         assertThat(requests).contains(policy, parameter, definitions);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.settings.RabbitMqSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -175,7 +176,9 @@ class ToolVerbsTest extends CtlTest {
         answers.put("GET /node/process", "200 {\"state\":\"running\"}");
         assertThat(run("wait", file.toString()).out()).contains("are running on node '" + NODE + "'");
         assertThat(run("wait").status()).isEqualTo(64);
-        answers.put("GET /nodes/rabbit1%40localhost", "200 {\"os_pid\":\"" + Files.readString(file) + "\"}");
+        answers.put(
+                "GET /node/runtime",
+                "200 {\"host\":\"%s\",\"pid\":%s}".formatted(RabbitMqSettings.hostName(), Files.readString(file)));
         assertThat(run("shutdown").err()).contains("is not a node on this machine");
     }
 

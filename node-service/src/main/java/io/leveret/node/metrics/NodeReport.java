@@ -89,9 +89,9 @@ public record NodeReport(
         SET_ASIDE,
         /** Sums that replace the lists of queues, connections and channels. */
         TOTALS,
-        /** Allows a sum for each vhost to replace its queues. Release 0.2.0 ignores this, and sends the queues. */
+        /** Allows a sum for each vhost to replace its queues. */
         BY_VHOST,
-        /** Allows {@link RecentQueues} to replace the queues. Release 0.2.0 ignores this, too. */
+        /** Allows {@link RecentQueues} to replace the queues. */
         RECENT
     }
 }

@@ -227,17 +227,16 @@ class PeersTest {
     }
 
     @Test
-    void aPeerOfAnEarlierReleaseIsAskedForItsWholeReport() {
+    void aPeerThatLacksTheRouteIsLeftOut() {
         answers(PEERS.get(0), "/node/question", "\"new\"");
-        answers(PEERS.get(1), "/node/report", "{\"node\":\"old\"}");
+        bothAsked.countDown();
         assertThat(cluster()
                         .answers(
                                 CompletableFuture.completedFuture("own"),
                                 "/node/question",
                                 Map.of(),
-                                String.class,
-                                NodeReport::node))
-                .containsExactly("own", "new", "old");
+                                String.class))
+                .containsExactly("own", "new");
     }
 
     @Test

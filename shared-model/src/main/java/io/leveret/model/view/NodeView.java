@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param mirrors Leveret's addition: the number of queues that it mirrors
  * @param counters counters since the start of the node; the HTTP API shows them beside the figures
  * @param memory the use of memory in bytes, by purpose; the HTTP API shows it on request
- * @param isDrained whether it is in maintenance; release 0.2.0 does not tell
+ * @param isDrained whether it is in maintenance
  * @param setAside Leveret's addition: the messages that it has set aside; null if that is not known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

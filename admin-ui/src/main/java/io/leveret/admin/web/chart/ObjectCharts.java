@@ -131,13 +131,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
             return new ObjectCharts(
                     plans.stream().map(plan -> chart(plan, past, instants)).toList(), span, "");
         } catch (BrokerRefusedException | BrokerUnavailableException failure) {
-            boolean isOld = failure instanceof BrokerRefusedException refused && refused.status() == 404;
-            return new ObjectCharts(
-                    List.of(),
-                    span,
-                    isOld
-                            ? "Charts need nodes of release 0.3.0 or later."
-                            : "The charts cannot be read now: " + failure.getMessage());
+            return new ObjectCharts(List.of(), span, "The charts cannot be read now: " + failure.getMessage());
         }
     }
 

@@ -57,11 +57,6 @@ class PageErrors {
 
     @ExceptionHandler
     ModelAndView refused(BrokerRefusedException refused) {
-        // A node of 0.2.0 lacks these paths, which says nothing about the queue.
-        if (refused.path().matches("/control/queues/[^/]+/[^/]+/(tail|moves)")
-                && refused.error().reason().equals("Not Found")) {
-            return page(404, "The node does not support this", "This requires nodes of release 0.3.0 or later.");
-        }
         MissingObject missing = refused.status() == 404 ? MissingObject.at(refused.path()) : null;
         if (missing != null) {
             return page(404, missing.title(), missing.explanation(deletions))

@@ -108,7 +108,7 @@ class ListsAndChartsTest extends AdminTest {
 
     @ParameterizedTest
     @CsvSource({"/queues/%2F/plain", "/exchanges/%2F/amq.topic", "/channels/c1%20%281%29", "/nodes/rabbit1@localhost"})
-    void aPageLivesWhenItsNodeIsTooOldForCharts(String path) throws Exception {
-        assertThat(page(path)).contains("Charts need nodes of release", "</html>");
+    void aPageLivesWhenItsChartsCannotBeRead(String path) throws Exception {
+        assertThat(page(path)).contains("The charts cannot be read now", "</html>");
     }
 }

@@ -58,8 +58,6 @@ class QuestionsTest extends WithoutBrowserTest {
 
     @Test
     void aRebalanceShowsItsPlanFirst() throws Exception {
-        NODE.on("GET /rebalance/queues", request -> FakeNode.refused(405, "method_not_allowed", "only POST"));
-        assertThat(click("/cluster?do=rebalance").body()).contains("cannot tell which leaders would move");
         NODE.shows(
                 "/rebalance/queues",
                 List.of(new LeaderMoves(Samples.N1, Samples.N2, 3), new LeaderMoves(Samples.N1, Samples.N3, 1)));

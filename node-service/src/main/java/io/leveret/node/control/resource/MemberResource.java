@@ -12,16 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** The members of the cluster, each in its own words. It needs neither a majority nor a running broker. */
 public final class MemberResource {
     private static final String KNOWN = "node/process/members";
     private static final long ANSWER_SECONDS = 3;
-
-    /** The only release that lacks the path {@link #KNOWN}. */
-    private static final String FIRST_RELEASE = "0.2.0";
 
     private final Resources resources;
 
@@ -61,19 +57,12 @@ public final class MemberResource {
         if (control == null) {
             return CompletableFuture.completedFuture(only(member));
         }
-        return get(control, KNOWN)
-                .thenCompose(answer -> answer.status() == HttpServletResponse.SC_NOT_FOUND
-                        ? get(control, "node/process").thenApply(process -> ofFirstRelease(member, process))
-                        : CompletableFuture.completedFuture(read(member, answer, own)))
-                .toCompletableFuture()
-                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(failure -> inState(member, "unreachable"));
-    }
-
-    private CompletionStage<PeerControl.PeerAnswer> get(String control, String path) {
         // A malformed address fails the stage, not the call.
         return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> resources.peers().ask(address, "GET", "/" + path, new byte[0]));
+                .thenCompose(address -> resources.peers().ask(address, "GET", "/" + KNOWN, new byte[0]))
+                .thenApply(answer -> read(member, answer, own))
+                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(failure -> inState(member, "unreachable"));
     }
 
     private static KnownMembers read(MemberView member, PeerControl.PeerAnswer answer, KnownMembers own) {
@@ -93,11 +82,6 @@ public final class MemberResource {
                 ? only(member.found(String.valueOf(self.state()), self.version(), self.waitsFor())
                         .with(self.setAside()))
                 : told;
-    }
-
-    private static KnownMembers ofFirstRelease(MemberView member, PeerControl.PeerAnswer process) {
-        String state = Json.parse(process.body()).path("state").asString("");
-        return only(member.found(state, FIRST_RELEASE, List.of("its upgrade")));
     }
 
     private static KnownMembers inState(MemberView member, String state) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The last minutes of one object, for charts. A node of an earlier release does not know the path, and adds nothing. */
+/** The last minutes of one object, for charts. */
 public final class MetricHistoryResource {
     private static final int FIGURES_MAX = 32;
 

@@ -39,10 +39,9 @@ public final class MirrorSyncResource {
         ClusterImage image = cluster.image();
         long wanted =
                 waiting(image, image.placements().values().stream(), request).count();
-        long started =
-                cluster.answers(start(scope, image, request), "/" + OWN, request, Long.class, older -> 0L).stream()
-                        .mapToLong(Long::longValue)
-                        .sum();
+        long started = cluster.answers(start(scope, image, request), "/" + OWN, request, Long.class).stream()
+                .mapToLong(Long::longValue)
+                .sum();
         return Answer.of(new SyncRequest.Result(started, Math.max(0, wanted - started)));
     }
 

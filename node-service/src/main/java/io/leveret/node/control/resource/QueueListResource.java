@@ -89,8 +89,7 @@ public final class QueueListResource {
     }
 
     static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
-        return cluster.answers(
-                ownReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class, whole -> whole);
+        return cluster.answers(ownReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class);
     }
 
     private static CompletableFuture<NodeReport> ownReport(ClusterView cluster, QueueNames names) {
@@ -120,8 +119,7 @@ public final class QueueListResource {
     /** One figure of all queues, from recent readings. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
         String path = "/node/queue-list/values/" + measure.word();
-        return merged(cluster.answers(
-                ownValues(cluster, measure), path, Map.of(), QueueValues.class, whole -> valuesIn(whole, measure)));
+        return merged(cluster.answers(ownValues(cluster, measure), path, Map.of(), QueueValues.class));
     }
 
     /** One figure of the queues in these reports. */

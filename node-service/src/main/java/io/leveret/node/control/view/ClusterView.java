@@ -215,23 +215,15 @@ public final class ClusterView {
      * The answers of all live nodes to a question about their queues, without those that do not answer.
      *
      * @param own the answer of this node
-     * @param fromReport finds the answer in the report of all queues, for a node whose release does not know the question
      */
     public <T> List<T> answers(
-            CompletableFuture<T> own, String path, Object question, Class<T> type, Function<NodeReport, T> fromReport) {
+            CompletableFuture<T> own, String path, Object question, Class<T> type) {
         byte[] body = Json.bytes(question);
         return ofLiveNodes(
                 own,
                 node -> peers.ask(scope.store().cluster(), node, "POST", path, body)
-                        .<@Nullable T>thenCompose(answer -> switch (answer.status()) {
-                            case 200 -> CompletableFuture.completedFuture(Json.MAPPER.readValue(answer.body(), type));
-                            case 404 ->
-                                remote(node, Set.of(Part.QUEUES), Selection.ALL)
-                                        .<@Nullable T>thenApply(
-                                                report -> report == null ? null : fromReport.apply(report));
-                            default -> CompletableFuture.<@Nullable T>completedFuture(null);
-                        })
-                        .toCompletableFuture());
+                        .<@Nullable T>thenApply(answer -> answer.status() == 200 ? Json.MAPPER.readValue(answer.body(), type) : null)
+.toCompletableFuture());
     }
 
     private <T> List<T> ofLiveNodes(CompletableFuture<T> own, Function<NodeName, CompletableFuture<@Nullable T>> ask) {

@@ -15,7 +15,7 @@ import java.util.Map;
 /** The answer for a single queue: its view, and beside its fields the traffic. */
 public record QueueDetails(
         @JsonUnwrapped QueueView queue, @JsonUnwrapped QueueTraffic traffic) {
-    /** Sums up the traffic of all nodes. Those of release 0.2.0 report none. */
+    /** Sums up the traffic of all nodes. */
     public static QueueDetails of(QueueView queue, List<NodeReport> reports) {
         Map<ExchangeReference, MessageStats> byExchange = new LinkedHashMap<>();
         List<QueueTraffic.Deliveries> deliveries = new ArrayList<>();
