@@ -11,13 +11,12 @@ import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
 import io.leveret.node.amqp.server.AmqpServerConfig;
-import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
-import io.leveret.node.cluster.metadata.FirstUser;
+import io.leveret.node.cluster.metadata.Guest;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.peer.PeerConfig;
@@ -132,11 +131,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 faults);
         amqp = parts.clients;
         scope = BrokerControl.connect(parts);
-        metadata.apply(FirstDefinitions.form(
-                "test",
-                new byte[16],
-                List.of(new VhostName("/")),
-                FirstUser.guest(PasswordHash.of("guest", new byte[4]), PasswordHash.SHA_256)));
+        metadata.apply(FirstDefinitions.form("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
 
         replicas.sortOut(StoredMetadata.NONE, false, setAside);
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);

@@ -4,8 +4,6 @@ import io.leveret.model.control.ApiError;
 
 /** A node refused the request. Nothing was changed. */
 public final class BrokerRefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final int status;
     private final transient ApiError error;
     private final String body;

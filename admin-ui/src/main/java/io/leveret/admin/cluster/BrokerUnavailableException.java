@@ -4,8 +4,6 @@ package io.leveret.admin.cluster;
  * No node accepted the request. Nothing was changed. The message lists the addresses that were tried and their errors.
  */
 public final class BrokerUnavailableException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public BrokerUnavailableException(String message) {
         super(message);
     }

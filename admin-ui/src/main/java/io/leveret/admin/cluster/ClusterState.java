@@ -26,7 +26,6 @@ public final class ClusterState {
     private final List<String> alarmed;
     private final Map<String, String> shortNames;
     private final boolean hasMajority;
-    private final int brokers;
 
     /** @param absences by the name of the node */
     public ClusterState(List<NodeView> nodes, Map<String, Absence> absences) {
@@ -36,7 +35,6 @@ public final class ClusterState {
         this.paused = names(nodes, node -> node.isRunning() && !serves(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
         this.shortNames = ShortNames.of(names(nodes, node -> true));
-        this.brokers = names(nodes, node -> node.role() != NodeRole.WITNESS).size();
         // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
         this.hasMajority = names(nodes, ClusterState::serves).size() * 2 > nodes.size()
                 || nodes.stream().anyMatch(node -> node.isRaftLeader() && serves(node));
@@ -67,10 +65,6 @@ public final class ClusterState {
         return alarmed;
     }
 
-    /** The number of nodes that may hold queues. */
-    public int brokers() {
-        return brokers;
-    }
 
     /** Whether enough nodes serve to agree on anything. */
     public boolean hasMajority() {

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 
 class PolicyExplanationTest {
     private static final PolicyView POLICY = new PolicyView(
-            "/", "ha", "^q", "queues", Map.of("ha-mode", "all", "max-length", 1000, "message-ttl", 200), 0);
-    private static final PolicyView OPERATOR = new PolicyView("/", "cap", "", "queues", Map.of("max-length", 500), 0);
+            "/", "ha", "^q", "queues", Map.of("ha-mode", "all", "max-length", 1000, "message-ttl", 200), 0, null);
+    private static final PolicyView OPERATOR =
+            new PolicyView("/", "cap", "", "queues", Map.of("max-length", 500), 0, null);
 
     @Test
     void eachKeyHasItsOriginAndReason() {

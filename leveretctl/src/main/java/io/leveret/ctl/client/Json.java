@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +29,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class Json {
     private final JsonFactory factory = new JsonFactory();
-
-    JsonNode readTree(String text) {
-        return readTree(text.getBytes(StandardCharsets.UTF_8));
-    }
 
     public JsonNode readTree(byte[] bytes) {
         try (JsonParser in = factory.createParser(ObjectReadContext.empty(), bytes)) {

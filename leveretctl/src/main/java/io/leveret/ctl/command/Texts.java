@@ -23,10 +23,6 @@ public final class Texts {
         return NODES.numberNode(number);
     }
 
-    static JsonNode of(boolean flag) {
-        return NODES.booleanNode(flag);
-    }
-
     public static JsonNode of(List<String> texts) {
         var array = NODES.arrayNode();
         texts.forEach(array::add);

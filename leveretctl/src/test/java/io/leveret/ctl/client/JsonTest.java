@@ -3,6 +3,7 @@ package io.leveret.ctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,7 @@ class JsonTest {
         String text = "{\"a\":[1,-5000000000,99999999999999999999,0.5,1e30,true,null,{},[]],\"\":\"größe\\n😀\"}";
         JsonNode tree = JsonMapper.shared().readTree(text);
 
-        assertThat(json.readTree(text)).isEqualTo(tree);
+        assertThat(json.readTree(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(tree);
         assertThat(json.writeValueAsString(tree)).isEqualTo(tree.toString());
         assertThat(json.valueToTree(json.treeToValue(tree, Map.class))).isEqualTo(tree);
     }
@@ -27,6 +28,7 @@ class JsonTest {
     @ParameterizedTest
     @ValueSource(strings = {"[1", "{\"a\":", "{\"a\":1", "{} {}"})
     void aTextThatIsCutOffOrGoesOnIsRefused(String text) {
-        assertThatThrownBy(() -> json.readTree(text)).isInstanceOf(JacksonException.class);
+        assertThatThrownBy(() -> json.readTree(text.getBytes(StandardCharsets.UTF_8)))
+                .isInstanceOf(JacksonException.class);
     }
 }

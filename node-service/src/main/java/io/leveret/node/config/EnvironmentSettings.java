@@ -61,11 +61,6 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    int portOr(String name, int fallback) {
-        String value = given(name);
-        return value == null ? fallback : port(name, value);
-    }
-
     /** The words of a list with commas or spaces between them; {@code none} is a list without any. */
     List<String> words(String name, String fallback) {
         String value = text(name, fallback);

@@ -33,10 +33,8 @@ final class AppendBuffer {
 
     private @Nullable Chunk current;
     private long end;
-    private boolean isAtFileStart;
     private long previousEnd;
     private long records;
-    private long bytes;
     private volatile long waitingBytes;
     private volatile long writtenPosition;
 
@@ -52,7 +50,6 @@ final class AppendBuffer {
     void start(long sequence, long endOfPrevious) {
         end = Positions.inLog(sequence, FILE_HEADER_BYTES);
         previousEnd = endOfPrevious;
-        isAtFileStart = true;
         writtenPosition = end;
     }
 
@@ -81,7 +78,6 @@ final class AppendBuffer {
             chunk.used = at + size;
             end = chunk.end();
             records++;
-            bytes += size;
             // The field changes only while the lock is held.
             waitingBytes = waitingBytes + size;
             return chunk.position + at;
@@ -96,20 +92,16 @@ final class AppendBuffer {
         }
         int needed = RecordFraming.MARK_BYTES + size;
         int offset = Positions.offset(end);
-        boolean startsFile = isAtFileStart;
         long endBefore = previousEnd;
         // A record that is larger than a log file gets a longer file of its own.
         if (offset + needed > fileBytes && offset > FILE_HEADER_BYTES) {
-            startsFile = true;
             endBefore = end;
             end = Positions.inLog(Positions.file(end) + 1, FILE_HEADER_BYTES);
             offset = FILE_HEADER_BYTES;
         }
         Chunk chunk = needed > chunkBytes ? Chunk.single(needed) : pooledChunk();
         chunk.begin(end, Math.max(needed, fileBytes - offset));
-        chunk.startsFile = startsFile;
         chunk.previousEnd = endBefore;
-        isAtFileStart = false;
         current = chunk;
         end = chunk.end();
         return chunk;
@@ -242,15 +234,6 @@ final class AppendBuffer {
         lock.lock();
         try {
             return records;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    long bytes() {
-        lock.lock();
-        try {
-            return bytes;
         } finally {
             lock.unlock();
         }

@@ -13,7 +13,6 @@ final class Chunk {
     /** The end of the previous file if this is the first chunk of a file, else {@link Journal#NOWHERE}. */
     long previousEnd;
 
-    boolean startsFile;
     boolean isSealed;
     /** The number of bytes used, and the maximum before the file is full. */
     int used;
@@ -37,7 +36,6 @@ final class Chunk {
     void begin(long at, int sizeMax) {
         position = at;
         usedMax = Math.min(bytes.capacity(), sizeMax);
-        startsFile = false;
         previousEnd = Journal.NOWHERE;
         isSealed = false;
         RecordFraming.putHeader(bytes, 0, RecordFraming.MARK_LENGTH, 0, RecordFraming.MARK, 0);

@@ -407,13 +407,11 @@ public final class FileJournal implements Journal {
     public JournalStatistics statistics() {
         return new JournalStatistics(
                 buffer.records(),
-                buffer.bytes(),
                 counters.groups(),
                 counters.bytes(),
                 counters.writeNanos(),
                 counters.fsyncs(),
                 counters.nanos(),
-                counters.micros(),
                 reader.records(),
                 reader.nanos(),
                 background.copiedBytes(),

@@ -4,10 +4,8 @@ import io.leveret.node.runtime.NodeClock;
 
 /** Counts groups and fsyncs of the log. The writing thread writes the counters, any thread reads them. */
 final class GroupCounters {
-    private static final int BUCKETS = 24;
 
     private final NodeClock clock;
-    private final long[] micros = new long[BUCKETS];
     private volatile long groups;
     private volatile long bytes;
     private volatile long writeNanos;
@@ -29,8 +27,6 @@ final class GroupCounters {
     }
 
     void fsynced(long took) {
-        int bucket = Math.min(BUCKETS - 1, 64 - Long.numberOfLeadingZeros(took / 1000));
-        micros[bucket]++;
         nanos = nanos + took;
         fsyncs = fsyncs + 1;
     }
@@ -53,9 +49,5 @@ final class GroupCounters {
 
     long nanos() {
         return nanos;
-    }
-
-    long[] micros() {
-        return micros.clone();
     }
 }

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * ASKING   ask the owner of each stream, a few at a time; copy the live records; write the checkpoint to the manifest
  * SYNCING  wait until the log is durable up to the latest checkpoint; fsync the copies; commit the manifest
  * MOVING   tell the owners the new positions; wait for each owner
- * FENCE    wait for the reads that were requested earlier
- * DONE     the file can be reused
+ * FENCE    wait for the reads that were requested earlier; then the file can be reused
  * </pre>
  *
  * <p>After a crash before the manifest's commit the copies do not count, and everything is as before. After the commit
@@ -34,8 +33,7 @@ final class ReleaseJob {
         ASKING,
         SYNCING,
         MOVING,
-        FENCE,
-        DONE
+        FENCE
     }
 
     private static final int ASKED_MAX = 32;
@@ -184,10 +182,6 @@ final class ReleaseJob {
     /** Whether a restart at this moment would find everything where it was before the job. */
     boolean isBeforeCommit() {
         return phase == Phase.ASKING || phase == Phase.SYNCING;
-    }
-
-    long stamp() {
-        return stamp;
     }
 
     long copiedBytes() {

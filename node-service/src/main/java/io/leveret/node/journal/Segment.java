@@ -117,10 +117,6 @@ final class Segment {
         isClosed = true;
     }
 
-    boolean isClosed() {
-        return isClosed;
-    }
-
     /** Whether at most half of the records are live. Copying these takes no more space than it frees. */
     boolean isSparse() {
         return isClosed && 2L * live.get() <= total;

@@ -41,7 +41,6 @@ import io.leveret.node.control.view.SyncProgress;
 import io.leveret.node.journal.JournalStatistics;
 import io.leveret.node.metrics.LocalFigures;
 import io.leveret.node.metrics.NodeFacts;
-import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.QueueChurn;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.MessagePool;
@@ -205,7 +204,7 @@ class PeersTest {
                 () -> 2,
                 () -> 1,
                 () -> 0,
-                () -> new JournalStatistics(0, 0, 0, 0, 0, 0, 0, new long[0], 0, 0, 0, 0, 0, 0, 0, 0, false, false));
+                () -> new JournalStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, false));
         return new LocalFigures(facts, amqp.connections(), null, new QueueChurn(SELF, () -> 0), clock, () -> false);
     }
 
@@ -231,11 +230,7 @@ class PeersTest {
         answers(PEERS.get(0), "/node/question", "\"new\"");
         bothAsked.countDown();
         assertThat(cluster()
-                        .answers(
-                                CompletableFuture.completedFuture("own"),
-                                "/node/question",
-                                Map.of(),
-                                String.class))
+                        .answers(CompletableFuture.completedFuture("own"), "/node/question", Map.of(), String.class))
                 .containsExactly("own", "new");
     }
 

@@ -48,10 +48,6 @@ public record MessageStats(Map<Counter, Count> counts) {
     public record Count(long total, Rate rate) {
         static final Count NONE = new Count(0, Rate.ZERO);
 
-        public Count(long total, double perSecond) {
-            this(total, new Rate(perSecond));
-        }
-
         /** The current rate per second. */
         public double perSecond() {
             return rate.rate();

@@ -18,9 +18,4 @@ public record PolicyView(
         Map<String, Object> definition,
         int priority,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String error)
-        implements Named {
-    public PolicyView(
-            String vhost, String name, String pattern, String applyTo, Map<String, Object> definition, int priority) {
-        this(vhost, name, pattern, applyTo, definition, priority, null);
-    }
-}
+        implements Named {}

@@ -6,8 +6,6 @@ import java.util.Optional;
 
 /** A request to the HTTP API that the admin itself refuses. */
 public final class ApiProblem extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final int status;
     private final String error;
     private final transient Object reason;

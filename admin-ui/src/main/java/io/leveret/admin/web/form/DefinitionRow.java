@@ -44,8 +44,6 @@ public record DefinitionRow(String key, String value, Type type, String error) {
 
     /** A value that does not have the chosen type. The message says why. */
     public static final class NotThisTypeException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         NotThisTypeException(String message) {
             super(message);
         }

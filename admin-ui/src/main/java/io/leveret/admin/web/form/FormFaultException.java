@@ -2,8 +2,6 @@ package io.leveret.admin.web.form;
 
 /** A field of a form cannot be read. The message says what is wrong and what to type. */
 public final class FormFaultException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final String field;
 
     /** @param field the name of the field in the request */

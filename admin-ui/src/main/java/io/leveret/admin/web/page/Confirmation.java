@@ -16,8 +16,6 @@ public record Confirmation(String title, List<String> consequences, List<String>
 
     /** Ends a request before it has changed anything. The user gets the question as a page. */
     static final class UnansweredException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         private final transient Confirmation question;
 
         private UnansweredException(Confirmation question) {

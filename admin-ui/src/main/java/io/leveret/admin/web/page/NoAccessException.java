@@ -5,8 +5,6 @@ import io.leveret.admin.security.Tag;
 
 /** The user has no access to a page, or to a change from one. */
 public final class NoAccessException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private NoAccessException(String message) {
         super(message);
     }

@@ -13,11 +13,6 @@ public final class Paths {
         return object("queue", vhost, name);
     }
 
-    /** The page with the newest messages of a queue. */
-    public static String tail(String vhost, String name) {
-        return "/queue/tail?in=" + encode(vhost) + "&name=" + encode(name);
-    }
-
     /** The page that moves the messages of a queue. */
     public static String moves(String vhost, String name) {
         return "/queue/moves?in=" + encode(vhost) + "&name=" + encode(name);

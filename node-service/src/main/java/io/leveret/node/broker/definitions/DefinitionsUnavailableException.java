@@ -8,8 +8,4 @@ public final class DefinitionsUnavailableException extends RuntimeException {
     public DefinitionsUnavailableException(String reason) {
         super(reason);
     }
-
-    public DefinitionsUnavailableException(String reason, Throwable cause) {
-        super(reason, cause);
-    }
 }

@@ -12,10 +12,4 @@ public interface LeaderSubscription extends Subscription {
      * @param seen the number of the last delivery that the subscriber has seen
      */
     void cancel(long seen);
-
-    /** Whether neither {@link Subscription#cancel} nor close has been called. */
-    boolean isOpen();
-
-    /** The number of unsettled deliveries. */
-    int unsettled();
 }

@@ -195,10 +195,6 @@ final class LiveChunk {
         earliestDeadline = Math.min(earliestDeadline, deadline(slot));
     }
 
-    int flags(int slot) {
-        return flags[slot];
-    }
-
     long position(int slot) {
         return positions[slot];
     }

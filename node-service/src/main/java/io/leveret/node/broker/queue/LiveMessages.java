@@ -307,14 +307,6 @@ public final class LiveMessages {
         return true;
     }
 
-    /** Marks a message as delivered before, by any leader. */
-    public void markRedelivered(MessageId id) {
-        long place = chunks.locate(id.epoch(), id.index());
-        if (place != ChunkList.NOWHERE) {
-            chunks.chunk(place).raise(ChunkList.slot(place), LiveMessage.REDELIVERED);
-        }
-    }
-
     /** Marks all messages with these ids as delivered before. */
     void markRedelivered(RunSet ids) {
         MessageCursor cursor = new MessageCursor();

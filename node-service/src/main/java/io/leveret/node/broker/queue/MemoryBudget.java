@@ -24,10 +24,6 @@ public final class MemoryBudget {
         return bytes.get();
     }
 
-    public long bytesMax() {
-        return bytesMax;
-    }
-
     /** The bytes that one queue may hold now. */
     public long queueBytesMax() {
         if (bytes.get() <= bytesMax / 2) {

@@ -97,17 +97,12 @@ final class SubscriptionState implements LeaderSubscription {
         return unsettled;
     }
 
-    boolean isClosed() {
-        return isClosed;
-    }
-
-    @Override
-    public boolean isOpen() {
+    /** Whether neither cancel nor close has been called. */
+    boolean isOpen() {
         return isOpen;
     }
 
-    @Override
-    public int unsettled() {
+    int unsettled() {
         return unsettled.count();
     }
 

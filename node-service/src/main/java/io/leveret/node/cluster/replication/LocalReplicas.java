@@ -17,7 +17,6 @@ import io.leveret.node.cluster.peer.PeerTransport;
 import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.journal.Journal;
-import io.leveret.node.journal.RecoveryReport;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.setaside.SetAside;
@@ -134,7 +133,7 @@ public final class LocalReplicas {
     }
 
     /** Reads all replicas back, in the calling thread. Before {@link #start}. */
-    public RecoveryReport recover() {
+    public void recover() {
         StoredReplicas read = new StoredReplicas(context.journal);
         stored = read;
         read.states().forEach(context.found::recovered);
@@ -142,7 +141,6 @@ public final class LocalReplicas {
                 "recovered {} replicas from the journal, {} of them corrupt",
                 read.states().size(),
                 read.damaged().reasons().size());
-        return read.report();
     }
 
     /** See {@link ReplicasAtStart#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */

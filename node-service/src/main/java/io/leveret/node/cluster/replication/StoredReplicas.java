@@ -41,7 +41,6 @@ public final class StoredReplicas {
     private static final int ID_LETTERS = 8;
 
     private final Journal journal;
-    private final RecoveryReport report;
     private final DamagedReplicas damaged;
     /** By generation. */
     private final Map<Long, ReplicaState> states;
@@ -52,14 +51,10 @@ public final class StoredReplicas {
     public StoredReplicas(Journal journal) {
         JournalRecovery recovery = new JournalRecovery();
         this.journal = journal;
-        this.report = journal.recover(recovery);
+        RecoveryReport report = journal.recover(recovery);
         this.states = recovery.finish();
         this.damaged = new DamagedReplicas(Map.copyOf(recovery.damaged()), report.isWholeDamaged());
         states.keySet().forEach(each -> incarnations.put(each, recovery.incarnation(each)));
-    }
-
-    RecoveryReport report() {
-        return report;
     }
 
     DamagedReplicas damaged() {

@@ -16,10 +16,6 @@ public record Answer(int status, @Nullable Object body, Map<String, String> head
         return new Answer(200, body, Map.of());
     }
 
-    static Answer created() {
-        return CREATED;
-    }
-
     /** The answer after a successful change or deletion. */
     public static Answer done() {
         return DONE;

@@ -21,7 +21,7 @@ import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
-import io.leveret.node.cluster.metadata.FirstUser;
+import io.leveret.node.cluster.metadata.Guest;
 import io.leveret.node.cluster.metadata.SharedMetadata;
 import io.leveret.node.cluster.origin.ClusterQueueDirectory;
 import io.leveret.node.cluster.origin.ClusterReplies;
@@ -66,11 +66,7 @@ final class ClusterBroker implements AutoCloseable {
         LoggedErrors.watch();
         leader = new Node(LEADER, folder);
         other = new Node(OTHER, folder);
-        metadata.apply(FirstDefinitions.form(
-                "test",
-                new byte[16],
-                List.of(new VhostName("/")),
-                FirstUser.guest(PasswordHash.of("guest", new byte[4]), PasswordHash.SHA_256)));
+        metadata.apply(FirstDefinitions.form("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
         user("ro", "", "", ".*");
         user("imp", "", ".*", "", "impersonator");
         user("cf", ".*", "", "");
