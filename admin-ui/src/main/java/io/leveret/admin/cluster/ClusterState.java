@@ -1,6 +1,6 @@
 package io.leveret.admin.cluster;
 
-import io.leveret.model.NodeRole;
+import io.leveret.model.Majority;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public final class ClusterState {
         this.alarmed = names(nodes, ClusterState::hasAlarm);
         this.shortNames = ShortNames.of(names(nodes, node -> true));
         // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
-        this.hasMajority = names(nodes, ClusterState::serves).size() * 2 > nodes.size()
+        this.hasMajority = names(nodes, ClusterState::serves).size() >= Majority.of(nodes.size())
                 || nodes.stream().anyMatch(node -> node.isRaftLeader() && serves(node));
     }
 
@@ -65,7 +65,6 @@ public final class ClusterState {
         return alarmed;
     }
 
-
     /** Whether enough nodes serve to agree on anything. */
     public boolean hasMajority() {
         return hasMajority;
@@ -73,7 +72,7 @@ public final class ClusterState {
 
     /** Whether the majority survives the loss of one more node. */
     public boolean hasSpareNode() {
-        return (nodes.size() - down.size() - paused.size() - 1) * 2 > nodes.size();
+        return nodes.size() - down.size() - paused.size() > Majority.of(nodes.size());
     }
 
     /** Whether no node is down, paused or in alarm. */

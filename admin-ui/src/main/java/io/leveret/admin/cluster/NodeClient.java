@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -253,7 +255,8 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         String body = text(answer);
         try {
             Map<?, ?> fields = json.readValue(body, Map.class);
-            return new ApiError(text(fields.get("error"), "error"), text(fields.get("reason"), body));
+            return new ApiError(
+                    Objects.toString(fields.get("error"), "error"), Objects.toString(fields.get("reason"), body));
         } catch (JacksonException notJson) {
             return new ApiError("error", body.isBlank() ? "HTTP " + answer.status() : body);
         }
@@ -263,22 +266,13 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return new String(answer.body(), StandardCharsets.UTF_8);
     }
 
-    private static String text(@Nullable Object value, String otherwise) {
-        return value == null ? otherwise : value.toString();
-    }
-
     private byte[] bytes(Object body) {
         return body instanceof byte[] raw ? raw : json.writeValueAsBytes(body);
     }
 
-    /** Parses an answer. */
-    private interface Reading<T> {
-        T read();
-    }
-
-    private static <T> T parsed(Reading<T> reading, ControlPath path) {
+    private static <T> T parsed(Supplier<T> reading, ControlPath path) {
         try {
-            return reading.read();
+            return reading.get();
         } catch (JacksonException odd) {
             throw new BrokerUnavailableException("invalid response to " + path + " (" + odd.getOriginalMessage()
                     + "). Check that the admin and the nodes are at most one release apart");

@@ -5,7 +5,6 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.security.Tag;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiAccess;
 import io.leveret.admin.web.api.ApiProblem;
@@ -132,7 +131,7 @@ class ConnectionApi {
     Object channel(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("channels", name));
         ChannelView channel = ApiProblem.found(queries.find(path, ChannelView.class));
-        if (!user.has(Tag.MONITORING) && !user.name().equals(channel.user())) {
+        if (!user.maySeeClientsOf(channel.user())) {
             throw ApiAccess.denied("User not authorised to access object");
         }
         return ListQuery.columns(request, channel);
@@ -150,14 +149,13 @@ class ConnectionApi {
 
     private List<ConsumerView> visibleConsumers(ControlPath path, SignedInUser user) {
         return queries.list(path, ConsumerView.class).stream()
-                .filter(one -> user.has(Tag.MONITORING)
-                        || user.name().equals(one.channel().user()))
+                .filter(one -> user.maySeeClientsOf(one.channel().user()))
                 .toList();
     }
 
     private ConnectionView own(ControlPath path, SignedInUser user) {
         ConnectionView connection = ApiProblem.found(queries.find(path, ConnectionView.class));
-        if (!user.has(Tag.MONITORING) && !user.name().equals(connection.user())) {
+        if (!user.maySeeClientsOf(connection.user())) {
             throw ApiAccess.denied("User not authorised to access object");
         }
         return connection;
@@ -166,16 +164,12 @@ class ConnectionApi {
     private List<ConnectionView> visible(HttpServletRequest request, SignedInUser user) {
         List<ConnectionView> all =
                 queries.list(SampleWindows.of(request, ControlPath.of("connections")), ConnectionView.class);
-        return all.stream()
-                .filter(one -> user.has(Tag.MONITORING) || user.name().equals(one.user()))
-                .toList();
+        return all.stream().filter(one -> user.maySeeClientsOf(one.user())).toList();
     }
 
     private List<ChannelView> visibleChannels(HttpServletRequest request, SignedInUser user) {
         List<ChannelView> all = queries.list(SampleWindows.of(request, ControlPath.of("channels")), ChannelView.class);
-        return all.stream()
-                .filter(one -> user.has(Tag.MONITORING) || user.name().equals(one.user()))
-                .toList();
+        return all.stream().filter(one -> user.maySeeClientsOf(one.user())).toList();
     }
 
     private void requireVhost(String vhost) {

@@ -93,7 +93,7 @@ class ConnectionPages {
     }
 
     private static boolean isVisible(PageFrame frame, String vhost, String user) {
-        boolean isOwn = frame.user().has(Tag.MONITORING) || frame.user().name().equals(user);
-        return isOwn && (frame.vhost().isEmpty() || frame.vhost().equals(vhost));
+        return frame.user().maySeeClientsOf(user)
+                && (frame.vhost().isEmpty() || frame.vhost().equals(vhost));
     }
 }

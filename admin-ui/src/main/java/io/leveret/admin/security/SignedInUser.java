@@ -39,6 +39,11 @@ public record SignedInUser(String name, List<String> tags, List<String> vhosts, 
         return isAdministrator() || vhosts.contains(vhost);
     }
 
+    /** Whether the user may see the connections, channels and consumers of this one. */
+    public boolean maySeeClientsOf(String user) {
+        return has(Tag.MONITORING) || name.equals(user);
+    }
+
     /** Whether the list of vhosts shows this one. With the tag monitoring it shows all. */
     public boolean mayList(String vhost) {
         return has(Tag.MONITORING) || vhosts.contains(vhost);

@@ -55,6 +55,21 @@ public final class ControlClient {
             return status == 404;
         }
 
+        /** The body of a successful answer. A 404 makes the command fail in the given way, any other error as usual. */
+        public JsonNode found(CtlFailure ifMissing) {
+            if (isMissing()) {
+                throw ifMissing;
+            }
+            return accepted(this).body();
+        }
+
+        /** For a deletion, which has nothing to do if its object is gone. */
+        public void requireGone() {
+            if (!isMissing()) {
+                accepted(this);
+            }
+        }
+
         public String reason() {
             JsonNode reason = body.path("reason");
             if (reason.isArray()) {
@@ -80,6 +95,15 @@ public final class ControlClient {
     /** The state of the node's process, such as {@code starting}. */
     public String state() {
         return ask("GET", "/node/process", null).body().path("state").asString("");
+    }
+
+    /** Whether the broker runs; false, too, if the node does not answer. */
+    public boolean isRunning() {
+        try {
+            return state().equals("running");
+        } catch (NodeUnreachable e) {
+            return false;
+        }
     }
 
     /** Returns the body of a successful answer. Any other answer makes the command fail. */

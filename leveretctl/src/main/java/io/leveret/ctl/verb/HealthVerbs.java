@@ -156,7 +156,7 @@ final class HealthVerbs {
 
     // ---- ports
 
-    private static List<JsonNode> ownListeners(Call call) {
+    static List<JsonNode> ownListeners(Call call) {
         return call.client().get("/node/listeners").values().stream()
                 .sorted(Comparator.comparingInt(each -> each.path("port").asInt(0)))
                 .toList();
@@ -215,11 +215,8 @@ final class HealthVerbs {
 
     // ---- the broker
 
-    private static String state(Call call) {
-        return ControlClient.accepted(call.client().ask("GET", "/node/process", null))
-                .body()
-                .path("state")
-                .asString("");
+    static String state(Call call) {
+        return call.client().get("/node/process").path("state").asString("");
     }
 
     private static String running(Call call) {

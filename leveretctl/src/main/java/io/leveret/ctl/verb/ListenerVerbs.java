@@ -83,9 +83,7 @@ final class ListenerVerbs {
     }
 
     private static void connect(Call call) {
-        List<JsonNode> listeners = call.client().get("/node/listeners").values().stream()
-                .sorted(Comparator.comparingInt(each -> each.path("port").asInt(0)))
-                .toList();
+        List<JsonNode> listeners = HealthVerbs.ownListeners(call);
         call.say("Testing TCP connections to all active listeners on node " + call.node() + " ...");
         String host =
                 call.options().getOrDefault("address", call.client().address().host());

@@ -80,7 +80,7 @@ final class MemberVerbs {
     }
 
     private static boolean isStopped(Call call) {
-        return call.client().get("/node/process").path("state").asString("").equals("stopped");
+        return HealthVerbs.state(call).equals("stopped");
     }
 
     private static void join(Call call) {
@@ -141,9 +141,7 @@ final class MemberVerbs {
                         "POST", "/node/process/" + action + (call.has("force") ? "?discard=true" : ""), body))
                 .body();
         answer.path("deleted_queues")
-                .forEach(queue ->
-                        call.print("Deleted queue '" + queue.path("name").asString("") + "' in vhost '"
-                                + queue.path("vhost").asString("") + "', which had no mirror"));
+                .forEach(queue -> call.print("Deleted " + HealthVerbs.readable(queue) + ", which had no mirror"));
         answer.path("set_aside").forEach(each -> call.print("Set aside " + SetAsideVerbs.describe(each)));
         if (!answer.path("set_aside").isEmpty()) {
             call.say(SetAsideVerbs.advice(call.node()) + ". A restore needs start_app first");

@@ -1,7 +1,6 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.NodeUnreachable;
 import io.leveret.ctl.client.UsageFailure;
@@ -85,20 +84,13 @@ final class NodeVerbs {
     }
 
     private static void application(Call call, String action, String sentence) {
-        Answer answer = call.client().ask("GET", "/node/process", null);
-        ControlClient.accepted(answer);
+        call.client().get("/node/process");
         call.say(sentence);
         ControlClient.accepted(call.client().ask("POST", "/node/process/" + action, null));
     }
 
     private static void awaitStartup(Call call) {
-        boolean isUp = Await.until(Await.seconds(call, AWAIT_SECONDS), () -> {
-            try {
-                return call.client().state().equals("running");
-            } catch (NodeUnreachable e) {
-                return false;
-            }
-        });
+        boolean isUp = Await.until(Await.seconds(call, AWAIT_SECONDS), call.client()::isRunning);
         if (!isUp) {
             throw CtlFailure.error(
                     CtlFailure.SOFTWARE, "timed out while waiting for node " + call.node() + " to start");

@@ -56,15 +56,12 @@ final class ParameterVerbs {
         call.client().get("/node");
         call.say("Setting runtime parameter \"" + call.argument(1) + "\" for component \"" + call.argument(0)
                 + "\" to \"" + call.argument(2) + "\" in vhost \"" + call.vhost() + "\" ...");
-        Answer answer = call.client()
+        call.client()
                 .ask(
                         "PUT",
                         PercentEncoding.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
-                        value(call.argument(2)));
-        if (answer.isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
-        }
-        ControlClient.accepted(answer);
+                        value(call.argument(2)))
+                .found(CtlFailure.noVhost(call.vhost()));
     }
 
     private static void clear(Call call) {
@@ -92,10 +89,7 @@ final class ParameterVerbs {
     }
 
     private static void cleared(Answer answer) {
-        if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist");
-        }
-        ControlClient.accepted(answer);
+        answer.found(CtlFailure.error(CtlFailure.UNAVAILABLE, "Parameter does not exist"));
     }
 
     private static void list(Call call) {

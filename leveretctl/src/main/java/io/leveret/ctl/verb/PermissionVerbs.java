@@ -170,8 +170,10 @@ final class PermissionVerbs {
         call.client().get("/node");
         call.say("Clearing permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
-        acceptedOrGone(
-                call.client().ask("DELETE", PercentEncoding.path("permissions", call.vhost(), call.argument(0)), null));
+
+        call.client()
+                .ask("DELETE", PercentEncoding.path("permissions", call.vhost(), call.argument(0)), null)
+                .requireGone();
     }
 
     private static void clearTopic(Call call) {
@@ -181,34 +183,27 @@ final class PermissionVerbs {
                 + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
         checkBothExist(call);
         String exchange = isOne ? PercentEncoding.path(call.argument(1)) : "";
-        acceptedOrGone(call.client()
+        call.client()
                 .ask(
                         "DELETE",
                         PercentEncoding.path("topic-permissions", call.vhost(), call.argument(0)) + exchange,
-                        null));
-    }
-
-    private static void acceptedOrGone(Answer answer) {
-        if (!answer.isMissing()) {
-            ControlClient.accepted(answer);
-        }
+                        null)
+                .requireGone();
     }
 
     private static void listOfVhost(Call call, String kind, String words, List<String> columns) {
         Answer answer = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
         call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
-        if (answer.isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
-        }
-        new Listing(call, columns).addAll(ControlClient.accepted(answer).body()).printList();
+        new Listing(call, columns)
+                .addAll(answer.found(CtlFailure.noVhost(call.vhost())))
+                .printList();
     }
 
     private static Listing listOfUser(Call call, String kind, String words, List<String> columns) {
         Answer answer = call.client().ask("GET", PercentEncoding.path("users", call.argument(0), kind), null);
         call.say("Listing " + words + " for user \"" + call.argument(0) + "\" ...");
-        if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + call.argument(0) + "\"}");
-        }
-        return new Listing(call, columns).addAll(ControlClient.accepted(answer).body());
+        return new Listing(call, columns)
+                .addAll(answer.found(
+                        CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + call.argument(0) + "\"}")));
     }
 }

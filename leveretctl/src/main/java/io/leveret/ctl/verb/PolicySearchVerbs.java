@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
@@ -96,11 +95,11 @@ final class PolicySearchVerbs {
         String name = call.argument(0);
         Answer object = call.client().ask("GET", PercentEncoding.path(type + "s", call.vhost(), name), null);
         call.say("Listing policies that match " + type + " '" + name + "' in vhost '" + call.vhost() + "' ...");
-        if (object.isMissing()) {
-            throw new CtlFailure(CtlFailure.DATA, "Object (queue, stream, exchange, etc) was not found");
-        }
-        boolean isQuorum =
-                ControlClient.accepted(object).body().path("type").asString("").equals("quorum");
+        boolean isQuorum = object.found(
+                        new CtlFailure(CtlFailure.DATA, "Object (queue, stream, exchange, etc) was not found"))
+                .path("type")
+                .asString("")
+                .equals("quorum");
         Predicate<ApplyTo> covers = type.equals("exchange")
                 ? ApplyTo::coversExchanges
                 : isQuorum ? ApplyTo::coversQuorumQueues : ApplyTo::coversClassicQueues;

@@ -180,12 +180,9 @@ final class PolicyVerbs {
     private static void list(Call call, String kind, String words) {
         Answer answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
         call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
-        if (answer.isMissing()) {
-            throw CtlFailure.noVhost(call.vhost());
-        }
         print(
                 call,
-                ControlClient.accepted(answer).body().values().stream()
+                answer.found(CtlFailure.noVhost(call.vhost())).values().stream()
                         .sorted(BY_PRIORITY)
                         .toList());
     }

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.NodeUnreachable;
 import io.leveret.ctl.client.UsageFailure;
@@ -10,7 +9,6 @@ import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.Causes;
-import io.leveret.model.PercentEncoding;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -164,5 +162,4 @@ final class ProcessVerbs {
                 CtlFailure.TIMED_OUT,
                 "Error: operation wait on node " + call.node() + " timed out. Timeout value used: " + seconds * 1000L);
     }
-
 }

@@ -156,10 +156,8 @@ final class QueueVerbs {
                 + (call.has("if-empty") && call.has("if-unused") ? " and" : "")
                 + (call.has("if-unused") ? " if queue is unused" : "");
         call.say("Deleting " + named(call, "on") + condition + " ...");
-        if (queue.isMissing()) {
-            throw CtlFailure.error(CtlFailure.USAGE, "Queue not found");
-        }
-        JsonNode ready = ControlClient.accepted(queue).body().path("messages_ready");
+        JsonNode ready = queue.found(CtlFailure.error(CtlFailure.USAGE, "Queue not found"))
+                .path("messages_ready");
         String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
         Answer answer = call.client().ask("DELETE", path(call) + query, null);
         if (answer.isMissing()) {

@@ -42,10 +42,8 @@ final class SafetyVerbs {
         String query =
                 (call.has("lose") ? "lose=" : "stop=") + PercentEncoding.encode(String.join(",", call.arguments()));
         ControlClient.Answer answer = call.client().ask("GET", "/what-if?" + query, null);
-        if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node());
-        }
-        JsonNode forecast = ControlClient.accepted(answer).body();
+        JsonNode forecast = answer.found(
+                CtlFailure.error(CtlFailure.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
         call.tell(text(forecast), forecast);
         String action = (call.has("lose") ? "lose " : "stop ") + joined(forecast.path("nodes"));
         if (!forecast.path("safe").asBoolean(false)) {
@@ -77,9 +75,7 @@ final class SafetyVerbs {
     private static String queues(JsonNode group, Function<JsonNode, String> details) {
         StringBuilder lines = new StringBuilder();
         for (JsonNode queue : group.path("queues")) {
-            lines.append("\n  ")
-                    .append(ControlCharacters.inCell("queue '" + Texts.plain(queue.path("name")) + "' in vhost '"
-                            + Texts.plain(queue.path("vhost")) + "'"));
+            lines.append("\n  ").append(ControlCharacters.inCell(HealthVerbs.readable(queue)));
             lines.append(details.apply(queue));
         }
         int more = group.path("count").asInt(0) - group.path("queues").size();

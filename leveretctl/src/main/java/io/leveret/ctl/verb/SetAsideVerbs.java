@@ -69,8 +69,7 @@ final class SetAsideVerbs {
     }
 
     private static String queue(JsonNode named) {
-        String queue = "queue '" + named.path("name").asString("") + "' in vhost '"
-                + named.path("vhost").asString("") + "'";
+        String queue = HealthVerbs.readable(named);
         // Clients choose the names, and a line break would forge a line of cluster_status.
         return CONTROL.matcher(queue)
                 .replaceAll(each -> "\\\\x%02x".formatted((int) each.group().charAt(0)));

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
@@ -57,12 +56,9 @@ final class ShovelVerbs {
     }
 
     private static void checked(Call call, Answer answer) {
-        if (answer.isMissing()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "Shovel with the given name was not found in virtual host '" + call.vhost() + "'");
-        }
-        ControlClient.accepted(answer);
+        answer.found(CtlFailure.error(
+                CtlFailure.UNAVAILABLE,
+                "Shovel with the given name was not found in virtual host '" + call.vhost() + "'"));
     }
 
     private static void status(Call call) {

@@ -184,11 +184,9 @@ final class UserVerbs {
     private static void delete(Call call) {
         call.client().get("/node");
         call.say("Deleting user \"" + call.argument(0) + "\" ...");
-        Answer answer = call.client().ask("DELETE", path(call), null);
-        if (answer.isMissing()) {
-            throw CtlFailure.error(CtlFailure.NO_USER, "User \"" + call.argument(0) + "\" does not exist");
-        }
-        ControlClient.accepted(answer);
+        call.client()
+                .ask("DELETE", path(call), null)
+                .found(CtlFailure.error(CtlFailure.NO_USER, "User \"" + call.argument(0) + "\" does not exist"));
     }
 
     private static void list(Call call) {
@@ -248,10 +246,9 @@ final class UserVerbs {
         call.say("Clearing " + (isAll ? "all limits" : "\"" + call.argument(1) + "\" limit") + " for user \"" + user
                 + "\" ...");
         for (String limit : isAll ? List.of("max-connections", "max-channels") : List.of(call.argument(1))) {
-            Answer answer = call.client().ask("DELETE", PercentEncoding.path("user-limits", user, limit), null);
-            if (!answer.isMissing()) {
-                ControlClient.accepted(answer);
-            }
+            call.client()
+                    .ask("DELETE", PercentEncoding.path("user-limits", user, limit), null)
+                    .requireGone();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.EditDistance;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -64,30 +65,12 @@ public final class Verbs {
         double bestLikeness = NEAR;
         for (Verb verb : ALL) {
             int longer = Math.max(verb.name().length(), name.length());
-            double likeness = 1.0 - (double) edits(verb.name(), name) / longer;
+            double likeness = 1.0 - (double) EditDistance.between(verb.name(), name) / longer;
             if (likeness > bestLikeness) {
                 bestLikeness = likeness;
                 best = verb.name();
             }
         }
         return best;
-    }
-
-    /** The Levenshtein distance of two texts. */
-    private static int edits(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(changed, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 }

@@ -121,11 +121,9 @@ final class VhostVerbs {
     private static void delete(Call call) {
         call.client().get("/node");
         call.say("Deleting vhost \"" + call.argument(0) + "\" ...");
-        Answer answer = call.client().ask("DELETE", PercentEncoding.path("vhosts", call.argument(0)), null);
-        if (answer.isMissing()) {
-            throw CtlFailure.noVhost(call.argument(0));
-        }
-        ControlClient.accepted(answer);
+        call.client()
+                .ask("DELETE", PercentEncoding.path("vhosts", call.argument(0)), null)
+                .found(CtlFailure.noVhost(call.argument(0)));
     }
 
     private static void trace(Call call, boolean isOn) {
@@ -214,11 +212,9 @@ final class VhostVerbs {
         call.client().get("/node");
         call.say("Clearing vhost \"" + call.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
-            Answer answer =
-                    call.client().ask("DELETE", PercentEncoding.path("vhost-limits", call.vhost(), limit), null);
-            if (!answer.isMissing()) {
-                ControlClient.accepted(answer);
-            }
+            call.client()
+                    .ask("DELETE", PercentEncoding.path("vhost-limits", call.vhost(), limit), null)
+                    .requireGone();
         }
     }
 

@@ -4,7 +4,6 @@ import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelinePage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.PeerControl;
@@ -39,7 +38,7 @@ final class TimelinePeers {
     /** Completes when all running nodes have answered or failed. */
     CompletableFuture<?> push(String cluster, List<TimelineEntry> entries) {
         byte[] body = Json.bytes(new TimelinePage(cluster, entries, "", false));
-        return CompletableFuture.allOf(others().stream()
+        return CompletableFuture.allOf(store.cluster().liveBesides(store.localNode()).stream()
                 .map(node ->
                         peers.ask(store.cluster(), node, "POST", PATH, body).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
@@ -47,7 +46,7 @@ final class TimelinePeers {
 
     /** Begins to fetch what is new from each running node. */
     void pull(Consumer<TimelinePage> taker) {
-        for (NodeName node : others()) {
+        for (NodeName node : store.cluster().liveBesides(store.localNode())) {
             if (pulling.add(node)) {
                 pull(node, taker).whenComplete((isDone, failure) -> {
                     pulling.remove(node);
@@ -70,13 +69,5 @@ final class TimelinePeers {
             cursors.put(node, page.next());
             return page.hasMore() ? pull(node, taker) : CompletableFuture.completedFuture(true);
         });
-    }
-
-    private List<NodeName> others() {
-        return store.cluster().nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(name -> !name.equals(store.localNode()))
-                .toList();
     }
 }

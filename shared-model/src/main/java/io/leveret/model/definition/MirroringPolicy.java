@@ -1,5 +1,6 @@
 package io.leveret.model.definition;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.model.ShortString;
 import java.util.List;
@@ -79,7 +80,7 @@ public record MirroringPolicy(
         int copies = arguments.get("x-quorum-initial-group-size") instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))
                 : QUORUM_COPIES;
-        return new MirroringPolicy(HaMode.EXACTLY, copies, List.of(), true, 0, false, false, copies / 2 + 1, true);
+        return new MirroringPolicy(HaMode.EXACTLY, copies, List.of(), true, 0, false, false, Majority.of(copies), true);
     }
 
     /** Whether it asks for more than one replica, whatever nodes the cluster has. */
@@ -90,7 +91,7 @@ public record MirroringPolicy(
     /** How many replicas must be in sync for a publish to be accepted, in a cluster of so many data nodes. */
     public int neededInSync(boolean isQuorum, int members) {
         // A smaller cluster has fewer copies of a quorum queue, and needs more than half of those.
-        return isQuorum ? Math.min(minInSync, members / 2 + 1) : minInSync;
+        return isQuorum ? Math.min(minInSync, Majority.of(members)) : minInSync;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.EditDistance;
 import io.leveret.model.settings.Rule.Effect;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,30 +89,12 @@ final class Catalogue {
         int least = 1 + key.length() / 4;
         for (String each : rules.keySet()) {
             boolean isLonger = each.startsWith(key + ".") && !each.endsWith("*");
-            int distance = isLonger ? 0 : distance(key, each);
+            int distance = isLonger ? 0 : EditDistance.between(key, each);
             if (!each.contains("=") && distance < least) {
                 least = distance;
                 best = each.replace("*", "1");
             }
         }
         return best;
-    }
-
-    /** How many letters must be added, deleted or replaced to make one text of the other. */
-    private static int distance(String one, String other) {
-        int[] row = new int[other.length() + 1];
-        for (int i = 0; i < row.length; i++) {
-            row[i] = i;
-        }
-        for (int i = 1; i <= one.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j < row.length; j++) {
-                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[other.length()];
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ public record ListQuery(
         return new ListQuery(
                 pageNumber,
                 pageSize,
-                orEmpty(request.getParameter("name")),
+                Objects.requireNonNullElse(request.getParameter("name"), ""),
                 "true".equals(request.getParameter("use_regex")),
                 request.getParameter("sort"),
                 reverse(request.getParameter("sort_reverse")),
@@ -273,9 +274,5 @@ public record ListQuery(
     private static List<String> columnsOf(HttpServletRequest request) {
         String columns = request.getParameter("columns");
         return columns == null || columns.isBlank() ? List.of() : List.of(columns.split(","));
-    }
-
-    private static String orEmpty(@Nullable String text) {
-        return text == null ? "" : text;
     }
 }

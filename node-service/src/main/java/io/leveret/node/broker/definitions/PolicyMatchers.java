@@ -1,7 +1,9 @@
 package io.leveret.node.broker.definitions;
 
 import io.leveret.model.ExchangeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import java.util.Collections;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compiled policies. Each is compiled once, until it changes. Any thread. Bound: one entry for each vhost with policies,
@@ -40,6 +43,12 @@ public final class PolicyMatchers {
     /** The policy for a queue of this image. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
         return matcher(image, queue.name().vhost()).forQueue(queue);
+    }
+
+    /** Null if the queue is not mirrored, or is not in this image. */
+    public @Nullable MirroringPolicy mirroring(DefinitionsImage image, QueueName name) {
+        QueueDefinition queue = image.queue(name);
+        return queue == null ? null : forQueue(image, queue).mirroring();
     }
 
     /** The policy for an exchange of this image. */

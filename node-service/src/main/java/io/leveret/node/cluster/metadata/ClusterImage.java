@@ -135,6 +135,13 @@ public final class ClusterImage {
         return node != null && node.isLive();
     }
 
+    /** The live nodes other than this one, by name. */
+    public List<NodeName> liveBesides(NodeName self) {
+        return nodes.keySet().stream()
+                .filter(each -> isLive(each) && !each.equals(self))
+                .toList();
+    }
+
     /** The placements of all queues, by vhost and name. */
     public NavigableMap<QueueName, QueuePlacement> placements() {
         return placements;

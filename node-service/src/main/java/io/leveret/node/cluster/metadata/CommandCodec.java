@@ -34,8 +34,6 @@ import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
 import io.leveret.node.cluster.metadata.ClusterCommand.Shrink;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,7 +54,6 @@ public final class CommandCodec {
     /** In place of the version: an entry with several proposals. */
     private static final int GROUP = 2;
 
-    private static final int FIRST_CAPACITY_MAX = 1024;
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
@@ -116,8 +113,7 @@ public final class CommandCodec {
         }
         RecordWriter out = new RecordWriter();
         out.putByte(GROUP);
-        out.putVar(proposals.size());
-        proposals.forEach(out::putBytes);
+        out.putList(proposals, RecordWriter::putBytes);
         return out.sealed();
     }
 
@@ -128,10 +124,7 @@ public final class CommandCodec {
         }
         RecordReader in = RecordReader.ofSealed(entry);
         in.getByte();
-        List<Proposal> proposals = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            proposals.add(decode(in.getBytes()));
-        }
+        List<Proposal> proposals = in.getList(each -> decode(each.getBytes()));
         in.expectEnd();
         return proposals;
     }
@@ -201,28 +194,27 @@ public final class CommandCodec {
                 Declare.class,
                 (out, c) -> {
                     ChangeCodec.write(out, c.change());
-                    list(out, c.replicas(), (to, each) -> to.putText(each.value()));
+                    out.putList(c.replicas(), (to, each) -> to.putText(each.value()));
                 },
                 CommandCodec::declare);
         form(
                 3,
                 Form.class,
-                (out, c) -> list(out, c.changes(), ChangeCodec::write),
-                in -> new Form(list(in, ChangeCodec::read)));
+                (out, c) -> out.putList(c.changes(), ChangeCodec::write),
+                in -> new Form(in.getList(ChangeCodec::read)));
         form(4, NodeUp.class, CommandCodec::writeUp, CommandCodec::up);
         form(
                 15,
                 ClusterCommand.NodeBack.class,
                 (out, c) -> {
                     writeUp(out, c.up());
-                    list(
-                            out,
-                            List.copyOf(new TreeMap<>(c.replicas()).entrySet()),
+                    out.putList(
+                            new TreeMap<>(c.replicas()).entrySet(),
                             (to, each) -> numbers(to, each.getKey(), each.getValue()));
                 },
                 in -> new ClusterCommand.NodeBack(
                         up(in),
-                        list(in, from -> Map.entry(from.getVar(), from.getVar())).stream()
+                        in.getList(from -> Map.entry(from.getVar(), from.getVar())).stream()
                                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         form(
                 5,
@@ -253,10 +245,10 @@ public final class CommandCodec {
                 PutAddress.class,
                 (out, c) -> {
                     out.putText(c.own().toString());
-                    list(out, c.founders(), (to, each) -> to.putText(each.toString()));
+                    out.putList(c.founders(), (to, each) -> to.putText(each.toString()));
                 },
                 in -> new PutAddress(
-                        MemberAddress.parse(in.getText()), list(in, from -> MemberAddress.parse(from.getText()))));
+                        MemberAddress.parse(in.getText()), in.getList(from -> MemberAddress.parse(from.getText()))));
         form(13, LeaveCluster.class, (out, c) -> out.putText(c.node().value()), in -> new LeaveCluster(node(in)));
         form(
                 14,
@@ -291,78 +283,73 @@ public final class CommandCodec {
         form(
                 20,
                 Open.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> numbers(to, s.incarnation(), s.epoch())),
-                in -> new Open(list(in, from -> new Open.Step(from.getVar(), from.getVar()))));
+                (out, c) -> out.putList(c.steps(), (to, s) -> numbers(to, s.incarnation(), s.epoch())),
+                in -> new Open(in.getList(from -> new Open.Step(from.getVar(), from.getVar()))));
         form(
                 21,
                 Join.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> {
+                (out, c) -> out.putList(c.steps(), (to, s) -> {
                     to.putVar(s.incarnation());
                     to.putText(s.node().value());
                     numbers(to, s.epoch(), s.version(), s.boot(), s.generation());
                 }),
-                in -> new Join(list(
-                        in,
-                        from -> new Join.Step(
-                                from.getVar(),
-                                node(from),
-                                from.getVar(),
-                                from.getVar(),
-                                from.getVar(),
-                                from.getVar()))));
+                in -> new Join(in.getList(from -> new Join.Step(
+                        from.getVar(), node(from), from.getVar(), from.getVar(), from.getVar(), from.getVar()))));
         form(
                 22,
                 Shrink.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch())),
-                in -> new Shrink(list(in, from -> new Shrink.Step(from.getVar(), node(from), from.getVar()))));
+                (out, c) -> out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch())),
+                in -> new Shrink(in.getList(from -> new Shrink.Step(from.getVar(), node(from), from.getVar()))));
         form(
                 23,
                 Move.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> step(to, s.incarnation(), s.to(), s.epoch(), s.version())),
+                (out, c) ->
+                        out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.to(), s.epoch(), s.version())),
                 in -> new Move(
-                        list(in, from -> new Move.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+                        in.getList(from -> new Move.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
         form(
                 24,
                 MergeDone.class,
                 (out, c) ->
-                        list(out, c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.version())),
-                in -> new MergeDone(
-                        list(in, from -> new MergeDone.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+                        out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.version())),
+                in -> new MergeDone(in.getList(
+                        from -> new MergeDone.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
     }
 
     private static void placement() {
         form(
                 25,
                 AddReplica.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.version())),
-                in -> new AddReplica(list(in, from -> new AddReplica.Step(from.getVar(), node(from), from.getVar()))));
+                (out, c) -> out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.version())),
+                in -> new AddReplica(
+                        in.getList(from -> new AddReplica.Step(from.getVar(), node(from), from.getVar()))));
         form(
                 26,
                 RemoveReplica.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> {
+                (out, c) -> out.putList(c.steps(), (to, s) -> {
                     step(to, s.incarnation(), s.node(), s.version());
                     to.putFlag(s.isForced());
                 }),
-                in -> new RemoveReplica(list(
-                        in, from -> new RemoveReplica.Step(from.getVar(), node(from), from.getVar(), from.getFlag()))));
+                in -> new RemoveReplica(in.getList(
+                        from -> new RemoveReplica.Step(from.getVar(), node(from), from.getVar(), from.getFlag()))));
         form(
                 27,
                 Delete.class,
-                (out, c) -> list(out, c.incarnations(), RecordWriter::putVar),
-                in -> new Delete(list(in, RecordReader::getVar)));
+                (out, c) -> out.putList(c.incarnations(), RecordWriter::putVar),
+                in -> new Delete(in.getList(RecordReader::getVar)));
         form(28, ForceLeader.class, (out, c) -> out.putVar(c.incarnation()), in -> new ForceLeader(in.getVar()));
         form(
                 29,
                 Expire.class,
-                (out, c) -> list(out, c.steps(), (to, s) -> numbers(to, s.incarnation(), s.epoch())),
-                in -> new Expire(list(in, from -> new Expire.Step(from.getVar(), from.getVar()))));
+                (out, c) -> out.putList(c.steps(), (to, s) -> numbers(to, s.incarnation(), s.epoch())),
+                in -> new Expire(in.getList(from -> new Expire.Step(from.getVar(), from.getVar()))));
         form(
                 30,
                 Rebuild.class,
-                (out, c) ->
-                        list(out, c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.generation())),
+                (out, c) -> out.putList(
+                        c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.generation())),
                 in -> new Rebuild(
-                        list(in, from -> new Rebuild.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+                        in.getList(from -> new Rebuild.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
     }
 
     private static void writeUp(RecordWriter out, NodeUp command) {
@@ -370,7 +357,7 @@ public final class CommandCodec {
         out.putVar(command.boot());
         ImageBytes.writeUuid(out, command.storeId());
         out.putFlag(command.role() == NodeRole.WITNESS);
-        list(out, command.damaged().stream().sorted().toList(), RecordWriter::putVar);
+        out.putList(command.damaged().stream().sorted().toList(), RecordWriter::putVar);
     }
 
     private static NodeUp up(RecordReader in) {
@@ -379,12 +366,12 @@ public final class CommandCodec {
                 in.getVar(),
                 ImageBytes.uuid(in),
                 NodeRole.ofFlag(in.getFlag()),
-                new LinkedHashSet<>(list(in, RecordReader::getVar)));
+                new LinkedHashSet<>(in.getList(RecordReader::getVar)));
     }
 
     private static Declare declare(RecordReader in) {
         if (ChangeCodec.read(in) instanceof DefinitionChange.DeclareQueue change) {
-            return new Declare(change, list(in, CommandCodec::node));
+            return new Declare(change, in.getList(CommandCodec::node));
         }
         throw new CodecException("a declaration of something else than a queue");
     }
@@ -408,19 +395,5 @@ public final class CommandCodec {
 
     private static NodeName node(RecordReader in) {
         return new NodeName(in.getText());
-    }
-
-    private static <T> void list(RecordWriter out, Collection<T> elements, BiConsumer<RecordWriter, T> write) {
-        out.putVar(elements.size());
-        elements.forEach(each -> write.accept(out, each));
-    }
-
-    private static <T> List<T> list(RecordReader in, Function<RecordReader, T> element) {
-        int count = in.getCount();
-        List<T> list = new ArrayList<>(Math.min(count, FIRST_CAPACITY_MAX));
-        for (int i = 0; i < count; i++) {
-            list.add(element.apply(in));
-        }
-        return List.copyOf(list);
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.placement;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterCommand.NodeDown;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -89,7 +90,7 @@ final class AbsenceWatch {
         long seen = image.nodes().values().stream()
                 .filter(each -> isSelf(each) || liveness.seenBoot(each.name()) != null)
                 .count();
-        return 2 * seen > image.nodes().size();
+        return seen >= Majority.of(image.nodes().size());
     }
 
     private boolean isDue(Watched watched, ClusterNode node, boolean seesMajority, long now) {

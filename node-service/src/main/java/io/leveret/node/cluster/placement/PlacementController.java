@@ -3,8 +3,6 @@ package io.leveret.node.cluster.placement;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
-import io.leveret.model.definition.MirroringPolicy;
-import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PolicyMatcher;
@@ -147,8 +145,11 @@ public final class PlacementController implements AutoCloseable {
             List<QueuePlacement> queues = image.placements().values().stream()
                     .filter(each -> weights.applyAsLong(each.queue()) > 0 && hasKnownPolicy(image, each))
                     .toList();
-            List<Move.Step> steps =
-                    Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), weights);
+            List<Move.Step> steps = Rebalance.plan(
+                    new PlannedLoads(image),
+                    queues,
+                    each -> matchers.mirroring(image.definitions(), each.queue()),
+                    weights);
             LOG.info("rebalance: {} of {} queues get another leader", steps.size(), queues.size());
             return new Rebalancing(steps, moves.move(steps).toCompletableFuture());
         });
@@ -171,7 +172,8 @@ public final class PlacementController implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .filter(each -> hasKnownPolicy(image, each))
                 .toList();
-        List<Move.Step> steps = Rebalance.towards(to, new PlannedLoads(image), placed, each -> mirroring(image, each));
+        List<Move.Step> steps = Rebalance.towards(
+                to, new PlannedLoads(image), placed, each -> matchers.mirroring(image.definitions(), each.queue()));
         return moves.move(steps).thenApply(done -> steps.size());
     }
 
@@ -181,14 +183,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private boolean hasKnownPolicy(ClusterImage image, QueuePlacement placement) {
-        return Containment.faultOf(() -> mirroring(image, placement)) == null;
-    }
-
-    private @Nullable MirroringPolicy mirroring(ClusterImage image, QueuePlacement placement) {
-        QueueDefinition queue = image.definitions().queue(placement.queue());
-        return queue == null
-                ? null
-                : matchers.forQueue(image.definitions(), queue).mirroring();
+        return Containment.faultOf(() -> matchers.mirroring(image.definitions(), placement.queue())) == null;
     }
 
     private boolean leads() {
@@ -357,7 +352,8 @@ public final class PlacementController implements AutoCloseable {
         }
 
         void look(QueuePlacement placement) {
-            PlacementStep step = MirrorPlacement.next(loads, placement, mirroring(image, placement));
+            PlacementStep step =
+                    MirrorPlacement.next(loads, placement, matchers.mirroring(image.definitions(), placement.queue()));
             if (step == null) {
                 return;
             }

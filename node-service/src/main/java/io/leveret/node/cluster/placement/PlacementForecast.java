@@ -1,8 +1,6 @@
 package io.leveret.node.cluster.placement;
 
 import io.leveret.model.control.LeaderMoves;
-import io.leveret.model.definition.MirroringPolicy;
-import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -13,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Predicts the moves of a rebalance, to show them in advance. Any thread. */
 public final class PlacementForecast {
@@ -25,20 +22,16 @@ public final class PlacementForecast {
         Map<Long, String> leaders = new HashMap<>();
         queues.forEach(queue -> leaders.put(queue.incarnation(), String.valueOf(queue.leader())));
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
-        for (Move.Step step :
-                Rebalance.plan(new PlannedLoads(image), queues, each -> mirroring(image, each), name -> 1)) {
+        for (Move.Step step : Rebalance.plan(
+                new PlannedLoads(image),
+                queues,
+                each -> matchers.mirroring(image.definitions(), each.queue()),
+                name -> 1)) {
             counts.computeIfAbsent(leaders.get(step.incarnation()), from -> new TreeMap<>())
                     .merge(step.to().value(), 1, Integer::sum);
         }
         List<LeaderMoves> moves = new ArrayList<>();
         counts.forEach((from, targets) -> targets.forEach((to, count) -> moves.add(new LeaderMoves(from, to, count))));
         return moves;
-    }
-
-    private @Nullable MirroringPolicy mirroring(ClusterImage image, QueuePlacement queue) {
-        QueueDefinition definition = image.definitions().queue(queue.queue());
-        return definition == null
-                ? null
-                : matchers.forQueue(image.definitions(), definition).mirroring();
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.safety;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
@@ -49,7 +50,7 @@ public final class Safety {
     }
 
     boolean hasMajority(Collection<NodeName> voters) {
-        return 2 * voters.stream().filter(image::isLive).count() > voters.size();
+        return voters.stream().filter(image::isLive).count() >= Majority.of(voters.size());
     }
 
     /** The incomplete queues, by each node whose disk they need. */

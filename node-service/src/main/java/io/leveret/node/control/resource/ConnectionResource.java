@@ -18,7 +18,6 @@ import io.leveret.node.control.view.Consumers;
 import io.leveret.node.control.view.QueueViews;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,13 +57,8 @@ public final class ConnectionResource {
     }
 
     private List<ConnectionView> connections(Selection selection) {
-        List<ConnectionView> list = new ArrayList<>();
-        for (NodeReport report : resources.cluster().reports(Set.of(Part.CONNECTIONS), selection)) {
-            if (report.connections() != null) {
-                list.addAll(report.connections());
-            }
-        }
-        return list;
+        return OverviewResource.all(
+                resources.cluster().reports(Set.of(Part.CONNECTIONS), selection), NodeReport::connections);
     }
 
     private ConnectionView find(ControlRequest request) {
@@ -123,12 +117,7 @@ public final class ConnectionResource {
         List<NodeReport> reports = resources
                 .cluster()
                 .reports(withConsumers ? Set.of(Part.CHANNELS, Part.DETAILS) : Set.of(Part.CHANNELS), selection);
-        List<ChannelView> list = new ArrayList<>();
-        for (NodeReport report : reports) {
-            if (report.channels() != null) {
-                list.addAll(report.channels());
-            }
-        }
+        List<ChannelView> list = OverviewResource.all(reports, NodeReport::channels);
         if (!withConsumers) {
             return list;
         }

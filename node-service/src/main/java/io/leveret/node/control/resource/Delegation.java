@@ -44,9 +44,7 @@ final class Delegation {
 
     /** The running members besides this node. */
     List<NodeName> others() {
-        return image.nodes().keySet().stream()
-                .filter(each -> image.isLive(each) && !isSelf(each))
-                .toList();
+        return image.liveBesides(cluster.scope().store().localNode());
     }
 
     private boolean isSelf(NodeName node) {

@@ -17,6 +17,8 @@ import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
@@ -24,7 +26,6 @@ import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
-import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
 import io.leveret.node.control.view.ExchangeStats;
 import io.leveret.node.metrics.NodeReport;
@@ -99,12 +100,17 @@ public final class ExchangeResource {
         List<ExchangeDefinition> exchanges = vhosts.stream()
                 .flatMap(vhost -> image.definitions().exchanges(vhost).values().stream())
                 .toList();
-        ClusterView.Matchers matchers = new ClusterView.Matchers(image);
+        PolicyMatchers matchers = new PolicyMatchers();
         ExchangeStats exchangeStats =
                 exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL.withSamples(request, exchanges.size()));
         Map<QueueName, Long> delayed = delayed(request, exchanges);
         return Answer.of(exchanges.stream()
-                .map(exchange -> view(exchange, matchers, exchangeStats, delayed, false))
+                .map(exchange -> view(
+                        exchange,
+                        matchers.forExchange(image.definitions(), exchange.name()),
+                        exchangeStats,
+                        delayed,
+                        false))
                 .toList());
     }
 
@@ -140,7 +146,7 @@ public final class ExchangeResource {
 
     private static ExchangeView view(
             ExchangeDefinition exchange,
-            ClusterView.Matchers matchers,
+            EffectivePolicy policy,
             ExchangeStats exchangeStats,
             Map<QueueName, Long> delayed,
             boolean isDetailed) {
@@ -155,7 +161,7 @@ public final class ExchangeResource {
                 exchange.isInternal(),
                 exchange.arguments(),
                 isPredeclared ? "rmq-internal" : null,
-                matchers.of(exchange.name().vhost()).forExchange(name).policy(),
+                policy.policy(),
                 exchangeStats.stats(exchange.name()),
                 isDetailed ? exchangeStats.incoming(exchange.name()) : null,
                 DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.name(exchange.name())) : null);
@@ -170,7 +176,11 @@ public final class ExchangeResource {
         ExchangeStats exchangeStats = exchangeStats(
                 request, Set.of(Part.EXCHANGES, Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
         return Answer.of(view(
-                exchange, new ClusterView.Matchers(image), exchangeStats, delayed(request, List.of(exchange)), true));
+                exchange,
+                new PolicyMatchers().forExchange(image.definitions(), exchange.name()),
+                exchangeStats,
+                delayed(request, List.of(exchange)),
+                true));
     }
 
     private Answer declare(ControlRequest request) {

@@ -8,7 +8,6 @@ import io.leveret.model.view.Window;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.Answer;
 import io.leveret.node.control.http.Await;
@@ -216,25 +215,20 @@ public final class ClusterView {
      *
      * @param own the answer of this node
      */
-    public <T> List<T> answers(
-            CompletableFuture<T> own, String path, Object question, Class<T> type) {
+    public <T> List<T> answers(CompletableFuture<T> own, String path, Object question, Class<T> type) {
         byte[] body = Json.bytes(question);
         return ofLiveNodes(
                 own,
                 node -> peers.ask(scope.store().cluster(), node, "POST", path, body)
-                        .<@Nullable T>thenApply(answer -> answer.status() == 200 ? Json.MAPPER.readValue(answer.body(), type) : null)
-.toCompletableFuture());
+                        .<@Nullable T>thenApply(
+                                answer -> answer.status() == 200 ? Json.MAPPER.readValue(answer.body(), type) : null)
+                        .toCompletableFuture());
     }
 
     private <T> List<T> ofLiveNodes(CompletableFuture<T> own, Function<NodeName, CompletableFuture<@Nullable T>> ask) {
-        NodeName self = scope.store().localNode();
         List<CompletableFuture<@Nullable T>> asked = new ArrayList<>();
         asked.add(own.thenApply(answer -> answer));
-        for (ClusterNode node : scope.store().cluster().nodes().values()) {
-            if (node.isLive() && !node.name().equals(self)) {
-                asked.add(ask.apply(node.name()));
-            }
-        }
+        others().forEach(node -> asked.add(ask.apply(node)));
         return answered(asked).stream().filter(Objects::nonNull).toList();
     }
 
@@ -292,11 +286,7 @@ public final class ClusterView {
 
     /** The live nodes besides this one. */
     public List<NodeName> others() {
-        return scope.store().cluster().nodes().values().stream()
-                .filter(ClusterNode::isLive)
-                .map(ClusterNode::name)
-                .filter(name -> !name.equals(scope.store().localNode()))
-                .toList();
+        return scope.store().cluster().liveBesides(scope.store().localNode());
     }
 
     /** This node's items, and then those that the other nodes list at the path. Nodes that do not answer soon are left out. */
@@ -344,19 +334,5 @@ public final class ClusterView {
                 .flatMap(word ->
                         Arrays.stream(Part.values()).filter(part -> part.name().equals(word)))
                 .collect(Collectors.toSet());
-    }
-
-    /** The policy matchers of all vhosts, created on first use. */
-    public static final class Matchers {
-        private final ClusterImage image;
-        private final Map<VhostName, PolicyMatcher> made = new HashMap<>();
-
-        public Matchers(ClusterImage image) {
-            this.image = image;
-        }
-
-        public PolicyMatcher of(VhostName vhost) {
-            return made.computeIfAbsent(vhost, name -> policies(image, name));
-        }
     }
 }

@@ -1,0 +1,24 @@
+package io.leveret.model;
+
+/** The Levenshtein distance, to suggest a known word for a misspelt one. Pure. */
+public final class EditDistance {
+    private EditDistance() {}
+
+    /** How many letters must be added, deleted or replaced to make one text of the other. */
+    public static int between(String one, String other) {
+        int[] row = new int[other.length() + 1];
+        for (int i = 0; i < row.length; i++) {
+            row[i] = i;
+        }
+        for (int i = 1; i <= one.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j < row.length; j++) {
+                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+            }
+        }
+        return row[other.length()];
+    }
+}
