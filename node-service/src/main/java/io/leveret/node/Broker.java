@@ -302,7 +302,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         parts.clients.start();
         parts.bridges.start();
-        parts.links.start();
+        parts.startReplication();
         UnusedPatterns.in(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
     }

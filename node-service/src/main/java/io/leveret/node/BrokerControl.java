@@ -94,6 +94,7 @@ final class BrokerControl {
                 new MessageMoves(config.nodeName(), base.store(), base.clock(), parts.vhosts, parts.pool),
                 parts.bridges,
                 parts.links,
+                parts.pairs,
                 config.shovels(),
                 config.firstStart().newVhosts(),
                 new Ports(listeners(config), parts.clients),

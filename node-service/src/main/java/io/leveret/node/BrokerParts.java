@@ -36,6 +36,7 @@ import io.leveret.node.coordination.Evictions;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.passive.LinkServer;
 import io.leveret.node.passive.LinkServices;
+import io.leveret.node.passive.Pairs;
 import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskDeadline;
@@ -65,6 +66,9 @@ final class BrokerParts {
     private static final int HASHING_THREADS = 2;
     /** The alarm must come while the journal has space to release its log, which takes some log files. */
     private static final long DISK_LOW_BYTES = 1L << 30;
+
+    /** Each waiting task holds a page of messages. */
+    private static final int CHECKSUMS_WAITING_MAX = 4;
 
     /** What the parts are built on: the storage and the links of a node, already open. */
     record Base(
@@ -96,6 +100,7 @@ final class BrokerParts {
     final Timeline timeline;
     final Bridges bridges;
     final ReplicationLinks links;
+    final Pairs pairs;
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 
@@ -125,8 +130,9 @@ final class BrokerParts {
         permissions = new Permissions(store);
         base.replicas().deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
         ClusterUsage usage = new ClusterUsage(() -> othersWithClients(store));
-        LinkServices linked = linkServices();
-        LinkServer server = opened.add(new LinkServer(linked));
+        LinkServices linked = linkServices(opened);
+        links = new ReplicationLinks(linked);
+        pairs = new Pairs(linked, opened.add(new LinkServer(linked)), links);
         clients = opened.add(new ClientServer(
                 listeners.limits(),
                 listeners.ownerPrefix(),
@@ -134,7 +140,7 @@ final class BrokerParts {
                 loops,
                 clock,
                 faults));
-        clients.serve(new AmqpProtocol(listeners, server::answer));
+        clients.serve(new AmqpProtocol(listeners, pairs::answer));
         clients.shareHeapWith(this::definitionBytes);
         store.limits().shareHeapWith(clients::clientBytes);
         usage.listenTo(transport, loops.next(), clients.connections());
@@ -153,7 +159,14 @@ final class BrokerParts {
         timeline = opened.add(newTimeline(faults));
         alarms.recordIn(timeline);
         bridges = opened.add(newBridges());
-        links = opened.add(new ReplicationLinks(linked));
+        opened.add(links);
+        opened.add(pairs);
+    }
+
+    /** Called when this node serves clients. */
+    void startReplication() {
+        links.start();
+        pairs.start();
     }
 
     private long definitionBytes() {
@@ -186,11 +199,12 @@ final class BrokerParts {
                 (vhost, exchange, copies) -> clients.connections().published(vhost, exchange, copies));
     }
 
-    private LinkServices linkServices() {
+    private LinkServices linkServices(CloseStack opened) {
+        WorkerPool checksums = opened.add(new WorkerPool("checksums", 1, CHECKSUMS_WAITING_MAX));
         SerialExecutor loop = base.loops().next();
         return new LinkServices(
                 base.store(),
-                new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop),
+                new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop, checksums),
                 base.setAside(),
                 () -> clients.connections().alarm(),
                 loop,

@@ -107,7 +107,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 randomness));
 
         replicas = new LocalReplicas(new LocalReplicas.Dependencies(
-                store, journal, transport, loops.all(), clock, quickTicks(), NodeRole.BROKER));
+                store, journal, transport, loops.all(), clock, quickTicks(config), NodeRole.BROKER));
         replicas.recover();
         setAside = new SetAside(folder, clock);
         BrokerParts parts = new BrokerParts(
@@ -137,7 +137,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
         amqpPort = amqp.start();
         parts.bridges.start();
-        parts.links.start();
+        parts.startReplication();
         opened.add(diskDeadline).start(faults);
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),
@@ -147,13 +147,14 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     /** A broken queue stays out of service, so that a test can look at it. */
-    private static ReplicationSettings quickTicks() {
+    private static ReplicationSettings quickTicks(NodeConfig config) {
         ReplicationSettings usual = ReplicationSettings.standard();
         return new ReplicationSettings(
                 usual.mirrorDeadlineNanos(),
                 usual.bodyBytesMax(),
                 TimeUnit.MILLISECONDS.toNanos(20),
-                TimeUnit.HOURS.toNanos(1));
+                TimeUnit.HOURS.toNanos(1),
+                config.autoDeleteGrace().toNanos());
     }
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */

@@ -225,7 +225,10 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     /** The time for definitions grows with the file, because the node answers when all objects are there. */
     private Duration timeout(Call call) {
-        Duration usual = call.isChange() ? settings.commandTimeout() : settings.queryTimeout();
+        // A step of a verification waits for the replication link.
+        boolean isVerifying =
+                call.method().equals("POST") && call.path().segments().indexOf("standby") == 0;
+        Duration usual = call.isChange() || isVerifying ? settings.commandTimeout() : settings.queryTimeout();
         boolean isImport = call.path().segments().indexOf("definitions") == 0;
         return isImport ? usual.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : usual;
     }

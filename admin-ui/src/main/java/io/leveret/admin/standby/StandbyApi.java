@@ -10,6 +10,7 @@ import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.JsonBody;
 import io.leveret.model.view.StandbyView;
+import io.leveret.model.view.VerificationView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
@@ -59,6 +60,19 @@ class StandbyApi {
     ResponseEntity<Object> switchOver(
             @PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
         return apply("switchover", "POST", vhost, ControlPath.of("standby", vhost, "switchover"), body);
+    }
+
+    @PostMapping("/standby/{vhost}/forget")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    ResponseEntity<Object> forget(@PathVariable String vhost) {
+        return apply("forget", "POST", vhost, ControlPath.of("standby", vhost, "forget"), null);
+    }
+
+    @PostMapping("/standby/{vhost}/verify")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    VerificationView verify(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
+        return queries.ask(
+                ControlPath.of("standby", vhost, "verify"), JsonBody.of(body).fields(), VerificationView.class);
     }
 
     private ResponseEntity<Object> apply(

@@ -23,9 +23,37 @@ public record VhostRow(StandbyView view) {
             String messages,
             @Nullable String reason) {}
 
+    /** A passive cluster that follows an active vhost. */
+    public record Follower(
+            String name,
+            Pill state,
+            String lag,
+            String seen,
+            @Nullable String reason) {}
+
+    public List<Follower> followers() {
+        return Objects.requireNonNullElse(view.followers(), List.<StandbyView.Follower>of()).stream()
+                .map(each -> new Follower(
+                        each.name().isEmpty() ? Formats.UNKNOWN : each.name(),
+                        Pill.of(
+                                switch (each.state()) {
+                                    case StandbyView.Link.RUNNING -> "ok";
+                                    case StandbyView.Link.STARTING -> "busy";
+                                    case StandbyView.Link.TERMINATED, StandbyView.Follower.SILENT -> "bad";
+                                    default -> "";
+                                },
+                                each.state()),
+                        lag(each.lagMillis()),
+                        lag(each.seenMillis()) + " ago",
+                        each.reason()))
+                .toList();
+    }
+
     public Pill state() {
         StandbyView.Link link = view.link();
-        if (link == null) {
+        if (view.warning() != null) {
+            return Pill.of("bad", "active in both clusters");
+        } else if (link == null) {
             return view.role().equals(StandbyView.ACTIVE) ? Pill.of("ok", "active") : Pill.of("warn", "switching over");
         } else if (link.state().equals(StandbyView.Link.TERMINATED)) {
             return Pill.of("bad", "passive, failing");
@@ -48,7 +76,11 @@ public record VhostRow(StandbyView view) {
     public @Nullable String reason() {
         StandbyView.Link link = view.link();
         return link == null
-                ? null
+                ? view.warning() == null
+                                && view.followers() != null
+                                && view.followers().isEmpty()
+                        ? "No passive cluster is in contact"
+                        : view.warning()
                 : link.switchover() == null ? link.reason() : "A switchover waits for " + link.switchover();
     }
 

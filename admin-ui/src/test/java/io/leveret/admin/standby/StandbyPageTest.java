@@ -24,4 +24,16 @@ class StandbyPageTest extends WithoutBrowserTest {
                 .contains("passive, failing", "cannot connect to &lt;b&gt;", "amqps://site-a", ">active<")
                 .containsSubsequence("Queues of shop", "late", "not complete", "quick", "0.3 s", "1,204");
     }
+
+    @Test
+    void showsFollowersAndWarnsOfTwoActiveClusters() throws Exception {
+        StandbyView active = new StandbyView("shop", "active", List.of(), null, null);
+        StandbyView.Follower follower = new StandbyView.Follower("<site-b>", "running", 300L, 700, null);
+        NODE.shows("/standby", List.of(active.with(List.of(follower), "vhost 'shop' is active both here and there")));
+        logIn("guest", "pw");
+
+        assertThat(get("/replication").body())
+                .contains("active in both clusters", "is active both here and there")
+                .containsSubsequence("Followers of shop", "&lt;site-b&gt;", "running", "0.3 s", "0.7 s ago");
+    }
 }

@@ -33,23 +33,26 @@ final class StandbyVerbs {
         return List.of(Verb.of(
                         "standby",
                         Group.STANDBY,
-                        "Replicates from an active cluster, displays the replication lag, or makes this passive cluster active",
+                        "Replicates from an active cluster, displays the replication lag, verifies the copy, or makes this passive cluster active",
                         StandbyVerbs::run)
                 .withArguments(
-                        "(follow <amqp_uri>[,<amqp_uri> ...] | status | switchover [<amqp_uri>[,<amqp_uri> ...]] | promote)",
+                        "(follow <amqp_uri>[,<amqp_uri> ...] | status | verify [<queue>] | switchover [<amqp_uri>[,<amqp_uri> ...]] | promote | forget)",
                         1,
                         3)
                 .withOptions(
                         Option.VHOST,
                         Option.flag("--force", "follow: replaces a vhost that is in use, and sets its messages aside"),
-                        Option.flag("--queues", "status: lists each queue")));
+                        Option.flag("--queues", "status: lists each queue"),
+                        Option.flag("--followers", "status: lists only the active vhosts and their followers")));
     }
 
     private static void run(Call call) {
         String what = call.argument(0);
         int more = call.arguments().size() - 1;
-        if ((call.has("force") && !what.equals("follow")) || (call.has("queues") && !what.equals("status"))) {
-            throw UsageFailure.badArgument("--force belongs to follow, and --queues to status");
+        if ((call.has("force") && !what.equals("follow"))
+                || ((call.has("queues") || call.has("followers")) && !what.equals("status"))
+                || (call.has("queues") && call.has("followers"))) {
+            throw UsageFailure.badArgument("--force belongs to follow, and either --queues or --followers to status");
         } else if (what.equals("follow") && more > 0) {
             follow(call);
         } else if (what.equals("status") && more == 0) {
@@ -58,9 +61,14 @@ final class StandbyVerbs {
             switchOver(call);
         } else if (what.equals("promote") && more == 0) {
             promote(call);
+        } else if (what.equals("verify") && more <= 1) {
+            new StandbyVerification(call)
+                    .run(passiveVhosts(call, "'standby verify'"), more == 0 ? null : call.argument(1));
+        } else if (what.equals("forget") && more == 0) {
+            forget(call);
         } else {
             throw UsageFailure.badArgument(
-                    "expected follow with the URIs of the active cluster, status, switchover, or promote");
+                    "expected follow with the URIs of the active cluster, status, verify, switchover, promote, or forget");
         }
     }
 
@@ -94,15 +102,33 @@ final class StandbyVerbs {
         }
     }
 
-    /** The vhosts that are not active. A node of release 0.3.0 has none. */
-    private static List<JsonNode> vhosts(Call call) {
+    /** The vhosts that belong to a pair. A node of release 0.3.0 has none. */
+    private static List<JsonNode> paired(Call call) {
         Answer answer = call.client().ask("GET", "/standby", null);
         return answer.isMissing()
                 ? List.of()
                 : ControlClient.accepted(answer).body().values().stream()
-                        .filter(each -> isSelected(call, each)
-                                && !each.path("role").asString().equals(StandbyView.ACTIVE))
+                        .filter(each -> isSelected(call, each))
                         .toList();
+    }
+
+    private static List<JsonNode> notActive(List<JsonNode> vhosts) {
+        return vhosts.stream()
+                .filter(each -> !each.path("role").asString().equals(StandbyView.ACTIVE))
+                .toList();
+    }
+
+    private static List<String> passiveVhosts(Call call, String command) {
+        List<String> vhosts = paired(call).stream()
+                .filter(each -> each.has("link"))
+                .map(each -> each.path("vhost").asString())
+                .toList();
+        if (vhosts.isEmpty()) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "no matching virtual host is passive in this cluster. Run " + command + " on the passive cluster");
+        }
+        return vhosts;
     }
 
     /** The links of release 0.3.0 that are not converted yet: shovels from a queue of the active cluster. */
@@ -130,7 +156,26 @@ final class StandbyVerbs {
 
     private static void status(Call call) {
         call.say("Replication status on node " + call.node() + " ...");
-        List<JsonNode> vhosts = vhosts(call);
+        List<JsonNode> paired = paired(call);
+        List<JsonNode> active =
+                paired.stream().filter(each -> !each.has("link")).toList();
+        List<JsonNode> rows = call.has("followers") ? List.of() : links(call, notActive(paired));
+        // Scripts take any row of a quiet status for a passive vhost.
+        boolean hasFollowers = call.has("followers") || (call.isVerbose() && !active.isEmpty());
+        if (!hasFollowers || !rows.isEmpty()) {
+            new Listing(call, call.has("queues") ? QUEUE_COLUMNS : COLUMNS)
+                    .addAll(rows)
+                    .printList();
+        }
+        if (hasFollowers) {
+            StandbyFollowers.print(call, active);
+        }
+        active.stream()
+                .filter(each -> each.has("warning"))
+                .forEach(each -> call.warn(each.path("warning").asString()));
+    }
+
+    private static List<JsonNode> links(Call call, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
             if (call.has("queues")) {
@@ -149,9 +194,7 @@ final class StandbyVerbs {
         if (!call.has("queues")) {
             rows.addAll(formerLinks(call, vhosts));
         }
-        new Listing(call, call.has("queues") ? QUEUE_COLUMNS : COLUMNS)
-                .addAll(rows)
-                .printList();
+        return rows;
     }
 
     private static ObjectNode row(JsonNode vhost, JsonNode figures) {
@@ -164,15 +207,7 @@ final class StandbyVerbs {
     }
 
     private static void switchOver(Call call) {
-        List<JsonNode> vhosts =
-                vhosts(call).stream().filter(each -> each.has("link")).toList();
-        if (vhosts.isEmpty()) {
-            throw CtlFailure.error(
-                    CtlFailure.UNAVAILABLE,
-                    "no matching virtual host is passive in this cluster. Run the switchover on the passive cluster");
-        }
-        for (JsonNode each : vhosts) {
-            String vhost = each.path("vhost").asString();
+        for (String vhost : passiveVhosts(call, "the switchover")) {
             ControlClient.accepted(call.client()
                     .ask("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", uris(call))));
             call.say("Switching over virtual host '" + vhost + "' ...");
@@ -207,7 +242,7 @@ final class StandbyVerbs {
     }
 
     private static void promote(Call call) {
-        List<JsonNode> vhosts = vhosts(call);
+        List<JsonNode> vhosts = notActive(paired(call));
         List<JsonNode> former = formerLinks(call, vhosts);
         if (vhosts.isEmpty() && former.isEmpty()) {
             throw CtlFailure.error(
@@ -244,6 +279,13 @@ final class StandbyVerbs {
                             : "Virtual host '" + vhost
                                     + "' is active. The replication lag is unknown: it has not been measured since the node started.");
         }
+    }
+
+    private static void forget(Call call) {
+        ControlClient.accepted(
+                call.client().ask("POST", PercentEncoding.path("standby", call.vhost(), "forget"), Map.of()));
+        call.say("Virtual host '" + call.vhost()
+                + "' has forgotten the URIs of the other cluster, and no longer connects to it.");
     }
 
     private static String promoted(String vhost, long lagSeconds) {

@@ -183,6 +183,10 @@ public record PartSettings(
     public ReplicationSettings replication() {
         ReplicationSettings usual = ReplicationSettings.standard();
         return new ReplicationSettings(
-                config.mirrorDeadline().toNanos(), usual.bodyBytesMax(), usual.tickNanos(), usual.faultPauseNanos());
+                config.mirrorDeadline().toNanos(),
+                usual.bodyBytesMax(),
+                usual.tickNanos(),
+                usual.faultPauseNanos(),
+                config.autoDeleteGrace().toNanos());
     }
 }

@@ -38,6 +38,7 @@ import io.leveret.node.control.resource.Resources;
 import io.leveret.node.control.resource.SafetyResource;
 import io.leveret.node.control.resource.SetAsideResource;
 import io.leveret.node.control.resource.ShovelResource;
+import io.leveret.node.control.resource.StandbyChecksResource;
 import io.leveret.node.control.resource.StandbyResource;
 import io.leveret.node.control.resource.TailResource;
 import io.leveret.node.control.resource.TimelineResource;
@@ -110,6 +111,7 @@ public final class ControlApi {
         new ParameterResource(resources).addTo(routes);
         new ShovelResource(resources).addTo(routes);
         new StandbyResource(resources).addTo(routes);
+        new StandbyChecksResource(resources).addTo(routes);
         new FederationResource(resources).addTo(routes);
         new BridgeResource(resources).addTo(routes);
         new DefinitionsResource(resources).addTo(routes);

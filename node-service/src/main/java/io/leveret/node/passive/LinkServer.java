@@ -55,7 +55,7 @@ public final class LinkServer implements AutoCloseable {
                 .exceptionally(LinkServer::refusal);
     }
 
-    private static byte[] refusal(Throwable thrown) {
+    static byte[] refusal(Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof LinkException

@@ -190,7 +190,7 @@ record LocalVhost(LinkServices node, VhostName name) {
                 + (answer instanceof CopyAnswer.Refused refused ? refused.reason() : "its leader is changing"));
     }
 
-    private static <T> T await(CompletionStage<T> stage) throws LinkException {
+    static <T> T await(CompletionStage<T> stage) throws LinkException {
         try {
             return stage.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException e) {

@@ -94,6 +94,15 @@ final class OtherCluster implements AutoCloseable {
         }
     }
 
+    /** Sends an encoded {@link PairRequest}. */
+    byte[] exchange(byte[] request) throws LinkException {
+        try {
+            return channel.replicate(request);
+        } catch (ClientException e) {
+            throw new LinkException(shown + ": " + e.reason());
+        }
+    }
+
     /** Deletes a queue there unless it has consumers. */
     void deleteUnused(String queue) throws ClientException {
         try (ClientChannel own = connection.openChannel(ChannelListener.NONE)) {

@@ -108,6 +108,9 @@ final class ReplicationLink {
                 queues,
                 movedBefore + copy.copied(),
                 open.fault());
+        if (other != null && open.site().hasHandedOverTo(current)) {
+            QueueInspector.copyConsumed(local, other);
+        }
         switchover.afterRound(open);
         boolean isHurried =
                 (copy.isBehind() && !open.isAlarmed()) || (switchover.waitingFor() != null && open.fault() == null);

@@ -95,6 +95,13 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
                 .toList();
     }
 
+    /** Null unless the link of the vhost runs here. */
+    @Nullable
+    StandbyView here(VhostName vhost) {
+        ReplicationLink link = running.get(vhost);
+        return link == null ? null : link.view();
+    }
+
     /** What the metadata tells of a vhost, when no node reports its link. */
     public StandbyView stored(VhostName vhost, Replication replication) {
         return LinkStatus.NONE

@@ -160,6 +160,7 @@ class PeersTest {
                 null,
                 null,
                 null,
+                null,
                 List.of(),
                 null,
                 new FixedPorts(List.of(new ListenerView(SELF.value(), "amqp", "::", 1)), false),

@@ -26,13 +26,6 @@ class RoleChangesTest extends TwoClusters {
         return active;
     }
 
-    private void switchOver(ControlFixture passive, String body) {
-        ok(passive, "POST", "/standby/$/switchover", body);
-        await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(get(passive, "/standby/$").toString()).contains("\"role\":\"active\""));
-    }
-
     @Test
     void anActiveSideThatIsSuddenlyEmptyWipesNothing() throws Exception {
         withBacklog();

@@ -48,7 +48,12 @@ abstract class TwoClusters {
     }
 
     static ControlFixture node(Path folder) throws Exception {
-        ControlFixture node = new ControlFixture(folder);
+        return node(folder, Map.of());
+    }
+
+    static ControlFixture node(Path folder, Map<String, String> settings) throws Exception {
+        ControlFixture node = new ControlFixture(folder, settings);
+        node.define(FeatureFlags.enabling(Feature.STANDBY_VERIFY.flag()));
         node.define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
         return node;
     }
@@ -135,6 +140,13 @@ abstract class TwoClusters {
                                 .collect(Collectors.toSet()),
                         "cut by the test");
         awaitReason(second, "cut by the test");
+    }
+
+    void switchOver(ControlFixture passive, String body) {
+        ok(passive, "POST", "/standby/$/switchover", body);
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(get(passive, "/standby/$").toString()).contains("\"role\":\"active\""));
     }
 
     void promote(ControlFixture passive) {

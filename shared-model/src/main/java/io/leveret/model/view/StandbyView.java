@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param source the other cluster, without user and password
  * @param link null unless the vhost is passive
  * @param queues only in the answer for one passive vhost
+ * @param followers the passive clusters that are in contact, or were lately; null if the vhost is passive
+ * @param warning says that the vhost is active in the other cluster, too
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StandbyView(
@@ -19,9 +21,16 @@ public record StandbyView(
         String role,
         List<String> source,
         @Nullable Link link,
-        @Nullable List<Copy> queues) {
+        @Nullable List<Copy> queues,
+        @Nullable List<Follower> followers,
+        @Nullable String warning) {
     public static final String ACTIVE = "active";
     public static final String PASSIVE = "passive";
+
+    public StandbyView(
+            String vhost, String role, List<String> source, @Nullable Link link, @Nullable List<Copy> queues) {
+        this(vhost, role, source, link, queues, null, null);
+    }
 
     /**
      * The replication link.
@@ -58,7 +67,28 @@ public record StandbyView(
             @JsonProperty("messages_waiting") @Nullable Long waiting,
             @Nullable String reason) {}
 
+    /**
+     * A passive cluster, as it has last reported to the active one.
+     *
+     * @param name of the cluster; empty if it runs release 1.0.0
+     * @param state that of its {@link Link}, {@link #SILENT}, or {@code unknown} if it runs release 1.0.0
+     * @param seenMillis the age of the report
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Follower(
+            String name,
+            String state,
+            @JsonProperty("lag_ms") @Nullable Long lagMillis,
+            @JsonProperty("last_seen_ms") long seenMillis,
+            @Nullable String reason) {
+        public static final String SILENT = "silent";
+    }
+
     public StandbyView withoutQueues() {
-        return new StandbyView(vhost, role, source, link, null);
+        return new StandbyView(vhost, role, source, link, null, followers, warning);
+    }
+
+    public StandbyView with(List<Follower> heard, @Nullable String bothActive) {
+        return new StandbyView(vhost, role, source, link, queues, heard, bothActive);
     }
 }

@@ -41,7 +41,7 @@ final class ExchangeStamp implements Stamp {
 
     private boolean isHere(Object entry) {
         return entry instanceof Map<?, ?> broker
-                && route.clusterName().equals(String.valueOf(broker.get(CLUSTER)))
+                && List.of(route.clusterName(), link.cluster()).contains(String.valueOf(broker.get(CLUSTER)))
                 && link.vhost().value().equals(String.valueOf(broker.get(VHOST)));
     }
 }

@@ -20,6 +20,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -73,8 +74,8 @@ public final class Federation implements Planner {
         if (name.isEmpty() || exchange.isInternal()) {
             return;
         }
-        String cluster = String.valueOf(image.globalParameters().getOrDefault(DefinitionsImage.CLUSTER_NAME, ""));
         VhostName vhost = exchange.name().vhost();
+        String cluster = Objects.requireNonNullElse(image.vhostSettings(vhost).federationName(), image.clusterName());
         Plans.Subject links = subject(EXCHANGE_PREFIX, "federation of exchange", vhost, name);
         into.attempt(
                 links,

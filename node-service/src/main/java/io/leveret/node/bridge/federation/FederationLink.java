@@ -76,7 +76,7 @@ public sealed interface FederationLink extends BridgePlan {
     /**
      * An exchange here gets what it would get if it were at the upstream.
      *
-     * @param cluster the name of this cluster
+     * @param cluster the name of this cluster, or the one that it shares with the other cluster of its pair
      */
     record OfExchange(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
         /** The name of the exchange at the upstream. */

@@ -187,6 +187,11 @@ public final class DefinitionsImage {
         return replication(vhost).role();
     }
 
+    /** Empty if the cluster has none. */
+    public String clusterName() {
+        return String.valueOf(globalParameters().getOrDefault(CLUSTER_NAME, ""));
+    }
+
     public @Nullable ExchangeDefinition exchange(ExchangeName name) {
         return in(exchanges, name.vhost()).get(name.value());
     }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class InternalCodec {
     private static final String TRACING = "tracing";
     private static final String QUEUE_TYPE = "default-queue-type";
+    private static final String FEDERATION_NAME = "federation-name";
     private static final String VERSION = "version";
     private static final String BOOT = "boot";
     private static final String FEATURES = "features";
@@ -112,9 +113,13 @@ final class InternalCodec {
 
     static ParameterDefinition stored(VhostName vhost, VhostSettings settings) {
         String type = settings.defaultQueueType();
-        Map<String, Object> value = type == null
-                ? Map.of(TRACING, settings.isTraced())
-                : Map.of(TRACING, settings.isTraced(), QUEUE_TYPE, type);
+        Map<String, Object> value = new HashMap<>(Map.of(TRACING, settings.isTraced()));
+        if (type != null) {
+            value.put(QUEUE_TYPE, type);
+        }
+        if (settings.federationName() != null) {
+            value.put(FEDERATION_NAME, settings.federationName());
+        }
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.SETTINGS, value, null);
     }
 
@@ -192,7 +197,9 @@ final class InternalCodec {
 
     private static VhostSettings settings(Map<?, ?> value) {
         return new VhostSettings(
-                Boolean.TRUE.equals(value.get(TRACING)), value.get(QUEUE_TYPE) instanceof String type ? type : null);
+                Boolean.TRUE.equals(value.get(TRACING)),
+                value.get(QUEUE_TYPE) instanceof String type ? type : null,
+                value.get(FEDERATION_NAME) instanceof String name ? name : null);
     }
 
     private static Release release(Map<?, ?> value) {

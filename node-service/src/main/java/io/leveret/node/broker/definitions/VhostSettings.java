@@ -7,7 +7,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isTraced whether messages are copied to {@code amq.rabbitmq.trace}
  * @param defaultQueueType the {@code x-queue-type} of durable queues that are declared without one; null: not set
+ * @param federationName stands for the cluster's name at federation upstreams. It is replicated, so both clusters of a pair use
+ *     the same upstream queues. Null outside of a pair
  */
-public record VhostSettings(boolean isTraced, @Nullable String defaultQueueType) {
+public record VhostSettings(
+        boolean isTraced,
+        @Nullable String defaultQueueType,
+        @Nullable String federationName) {
     static final VhostSettings DEFAULT = new VhostSettings(false, null);
+
+    public VhostSettings(boolean isTraced, @Nullable String defaultQueueType) {
+        this(isTraced, defaultQueueType, null);
+    }
+
+    public VhostSettings with(boolean isTracedNow, @Nullable String queueType) {
+        return new VhostSettings(isTracedNow, queueType, federationName);
+    }
+
+    public VhostSettings withFederationName(String name) {
+        return new VhostSettings(isTraced, defaultQueueType, name);
+    }
 }

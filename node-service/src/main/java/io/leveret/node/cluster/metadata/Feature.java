@@ -25,7 +25,9 @@ public enum Feature {
     PASSIVE_CLUSTERS("Replicate the queues of a vhost to or from another cluster"),
 
     /** An older node would deliver the stored header BCC. */
-    BCC_KEYS("Keep the BCC keys of a message for dead-lettering");
+    BCC_KEYS("Keep the BCC keys of a message for dead-lettering"),
+    /** An older leader cannot read the calls for checksums and consumers, and an older node drops a federation name. */
+    STANDBY_VERIFY("Verify a passive cluster, and carry federation links and auto-delete queues over to it");
 
     private final String description;
 

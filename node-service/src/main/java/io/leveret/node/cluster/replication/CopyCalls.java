@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -44,8 +45,16 @@ public final class CopyCalls {
     private final NodeName self;
     private final LocalReplicas replicas;
     private final PeerRequests requests;
+    private final Executor checksums;
 
-    public CopyCalls(NodeName self, LocalReplicas replicas, PeerTransport transport, SerialExecutor executor) {
+    /** @param checksums computes them, off the event loops */
+    public CopyCalls(
+            NodeName self,
+            LocalReplicas replicas,
+            PeerTransport transport,
+            SerialExecutor executor,
+            Executor checksums) {
+        this.checksums = checksums;
         this.self = self;
         this.replicas = replicas;
         this.requests = PeerRequests.register(transport, PeerServiceId.COPIES, executor, this::asked);
@@ -110,6 +119,8 @@ public final class CopyCalls {
             String fault = replica.outOfService();
             if (leading == null) {
                 answer.complete(fault == null ? moved : new CopyAnswer.Refused(fault));
+            } else if (bound.call instanceof CopyCall.Checksum checksum) {
+                leading.checksums(checksum.ids(), checksums, answer::complete);
             } else {
                 leading.copy(bound.call, budget, answer::complete);
             }

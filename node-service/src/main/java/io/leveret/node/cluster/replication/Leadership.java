@@ -21,6 +21,7 @@ import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.ChannelKey;
+import io.leveret.node.cluster.replication.core.ChecksumPage;
 import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.cluster.replication.core.CopyCall;
 import io.leveret.node.cluster.replication.core.Handover;
@@ -42,7 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +58,6 @@ import org.slf4j.LoggerFactory;
 public final class Leadership implements LeaderOutput, QueueEnd {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
-    /** The next link between two living nodes is made much faster, unless the machine is very busy. */
-    private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private final ReplicaParts replica;
     private final ReplicaContext context;
     private final ReplicaDisk disk;
@@ -70,6 +69,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final MirrorStreams streams;
     private final BackfillReader backfill;
     private final ServedQueue served;
+    private final AutoDelete autoDelete;
     private final LostBodies lost;
     private final CommitWatch commits;
 
@@ -132,6 +132,12 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 policy.mode(),
                 PlannedMove.USUAL,
                 () -> context.deliveredAtStop.isNoted(replica.generation()));
+        this.autoDelete = new AutoDelete(
+                replica.executor(),
+                policy.mode(),
+                context.settings.autoDeleteGraceNanos(),
+                () -> !queue.statistics().consumers().isEmpty(),
+                this::delete);
         this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
     }
 
@@ -166,6 +172,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         core.configure(policy.replication());
         restores.configure(policy.queue());
         served.configure(policy.mode());
+        autoDelete.configure(policy.mode());
     }
 
     void received(OriginMessage.ToLeader message) {
@@ -184,10 +191,40 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     /** See {@link ServedQueue#copy}. */
     void copy(CopyCall call, AtomicLong budget, Consumer<CopyAnswer> then) {
+        if (call instanceof CopyCall.MarkConsumed mark) {
+            autoDelete.consumedThere(mark.isConsumed() && replica.isAutoDelete());
+        }
+        if (call instanceof CopyCall.MarkConsumed || call instanceof CopyCall.AskConsumed) {
+            then.accept(new CopyAnswer.Consumed(autoDelete.isConsumed()));
+            return;
+        }
         served.copy(call, budget, context.clock.nanoTime(), then);
         if (call instanceof CopyCall.Put) {
             replica.batchEnd().plan();
         }
+    }
+
+    /** Answers a {@link CopyCall.Checksum}, on any thread. */
+    void checksums(RunSet ids, Executor worker, Consumer<CopyAnswer> then) {
+        ChecksumPage page = ChecksumPage.choose(core, ids);
+        if (page == null) {
+            then.accept(new CopyAnswer.Refused("its leader is changing"));
+            return;
+        }
+        disk.readCopies(
+                page.wanted(),
+                read -> replica.executor().run(() -> {
+                    if (isEnded || !page.isRead(read, core.state().queue().live())) {
+                        then.accept(new CopyAnswer.Refused(
+                                isEnded ? "its leader is changing" : "a message cannot be read from disk"));
+                        return;
+                    }
+                    try {
+                        worker.execute(() -> then.accept(page.answer(replica.incarnation(), read)));
+                    } catch (RejectedExecutionException e) {
+                        then.accept(new CopyAnswer.Refused("its node is busy with other verifications"));
+                    }
+                }));
     }
 
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
@@ -362,20 +399,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
 
     @Override
     public void lastConsumerLeft() {
-        // A switchover disconnects the consumers, and they return at the other cluster.
-        if (!replica.isAutoDelete() || served.mode() != QueueMode.SERVING) {
-            return;
-        }
-        if (isConsumerLost) {
-            replica.executor().schedule(this::deleteIfAbandoned, RETURN_NANOS);
-        } else {
-            delete();
-        }
-    }
-
-    private void deleteIfAbandoned() {
-        if (queue.statistics().consumers().isEmpty()) {
-            delete();
+        if (replica.isAutoDelete()) {
+            autoDelete.lastConsumerLeft(isConsumerLost);
         }
     }
 

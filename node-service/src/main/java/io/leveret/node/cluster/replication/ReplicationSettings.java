@@ -10,14 +10,17 @@ import java.util.concurrent.TimeUnit;
  * @param bodyBytesMax how much memory the bodies of all queues may take
  * @param tickNanos the interval at which replicas check their time-outs
  * @param faultPauseNanos how long a replica stays out of service after a fault; each further fault doubles it
+ * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover or a promotion
  */
-public record ReplicationSettings(long mirrorDeadlineNanos, long bodyBytesMax, long tickNanos, long faultPauseNanos) {
+public record ReplicationSettings(
+        long mirrorDeadlineNanos, long bodyBytesMax, long tickNanos, long faultPauseNanos, long autoDeleteGraceNanos) {
     /** The defaults, for the heap of this process. */
     public static ReplicationSettings standard() {
         return new ReplicationSettings(
                 TimeUnit.SECONDS.toNanos(5),
                 HeapShare.QUEUED_BODIES.bytes(),
                 TimeUnit.MILLISECONDS.toNanos(500),
-                TimeUnit.SECONDS.toNanos(1));
+                TimeUnit.SECONDS.toNanos(1),
+                TimeUnit.SECONDS.toNanos(60));
     }
 }

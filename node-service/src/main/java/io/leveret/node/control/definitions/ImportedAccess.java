@@ -141,8 +141,7 @@ final class ImportedAccess {
         }
         VhostSettings settings = plan.image().vhostSettings(name);
         if (!word.isEmpty() && !Objects.equals(type, settings.defaultQueueType())) {
-            plan.addPart(
-                    entry, new DefinitionChange.SetVhostSettings(name, new VhostSettings(settings.isTraced(), type)));
+            plan.addPart(entry, new DefinitionChange.SetVhostSettings(name, settings.with(settings.isTraced(), type)));
         }
         if (word.equals("stream")) {
             entry.differs("its queues are classic by default, because Leveret does not support streams");

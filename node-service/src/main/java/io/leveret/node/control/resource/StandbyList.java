@@ -6,6 +6,7 @@ import io.leveret.model.view.StandbyView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.passive.ReplicationLinks;
+import io.leveret.node.passive.Sighting;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,6 +27,20 @@ record StandbyList(Resources resources) {
                                 each.vhost().equals(vhost.value()) && image.role(vhost) == Replication.Role.PASSIVE)
                         .findFirst()
                         .orElseGet(() -> links.stored(vhost, image.replication(vhost))))
+                .toList();
+    }
+
+    /** The same, with the followers of the vhosts that are not passive. */
+    List<StandbyView> withFollowers(Predicate<VhostName> which) {
+        List<StandbyView> vhosts = all(which);
+        if (vhosts.stream().allMatch(each -> each.link() != null)) {
+            return vhosts;
+        }
+        List<Sighting> heard = resources
+                .cluster()
+                .ofAllNodes(resources.scope().pairs().sightings(), "/node/standby/sightings", Sighting.class);
+        return vhosts.stream()
+                .map(each -> each.link() == null ? Sighting.addedTo(each, heard) : each)
                 .toList();
     }
 

@@ -33,7 +33,7 @@ public final class StandbyResource {
         routes.add(
                         "GET",
                         "standby",
-                        request -> Answer.of(list.all(vhost -> true).stream()
+                        request -> Answer.of(list.withFollowers(vhost -> true).stream()
                                 .map(StandbyView::withoutQueues)
                                 .toList()))
                 .add("GET", "standby/{vhost}", request -> Answer.of(one(request.vhost())))
@@ -47,7 +47,7 @@ public final class StandbyResource {
     }
 
     private StandbyView one(VhostName vhost) {
-        return list.all(vhost::equals).stream().findFirst().orElseThrow(ControlRefusal::notFound);
+        return list.withFollowers(vhost::equals).stream().findFirst().orElseThrow(ControlRefusal::notFound);
     }
 
     private Answer follow(ControlRequest request) {

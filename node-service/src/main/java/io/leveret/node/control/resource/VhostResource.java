@@ -183,7 +183,7 @@ public final class VhostResource {
         String type = body.path(QUEUE_TYPE).asString("");
         boolean hasType = isNew ? namesQueueType(type) : body.has(QUEUE_TYPE);
         VhostSettings current = resources.cluster().image().definitions().vhostSettings(name);
-        VhostSettings wanted = new VhostSettings(
+        VhostSettings wanted = current.with(
                 body.has("tracing") ? body.path("tracing").asBoolean(false) : current.isTraced(),
                 hasType ? queueType(type) : current.defaultQueueType());
         if (!wanted.equals(current)) {

@@ -16,6 +16,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.metrics.LocalFigures;
+import io.leveret.node.passive.Pairs;
 import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.Randomness;
@@ -54,6 +55,7 @@ public record ControlScope(
         MessageMoves moves,
         Bridges bridges,
         ReplicationLinks links,
+        Pairs pairs,
         List<ShovelDefinition> staticShovels,
         NewVhosts newVhosts,
         Listeners listeners,

@@ -182,7 +182,8 @@ final class ClusterFixture implements AutoCloseable {
                             TimeUnit.MILLISECONDS.toNanos(mirrorDeadlineMillis),
                             bodyBytesMax,
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
-                            TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS)),
+                            TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),
+                            ReplicationSettings.standard().autoDeleteGraceNanos()),
                     NodeRole.BROKER));
             replicas.recover();
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(

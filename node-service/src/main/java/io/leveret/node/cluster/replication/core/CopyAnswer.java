@@ -47,6 +47,23 @@ public sealed interface CopyAnswer {
      */
     record Counts(long messages, long waiting, QueueMode stillIn) {}
 
+    /**
+     * The checksums of messages, in the order of their ids.
+     *
+     * @param incarnation of the queue; 0 if it does not exist
+     * @param to the page has all asked messages up to here; {@link MessageId#LAST} if no more follow
+     * @param last no committed message of the queue is later
+     */
+    record Checksums(long incarnation, MessageId to, MessageId last, List<Sum> sums) implements CopyAnswer {
+        public static final Checksums NO_QUEUE = new Checksums(0, MessageId.LAST, MessageId.ZERO, List.of());
+    }
+
+    /** The checksum of one message. */
+    record Sum(MessageId id, long checksum) {}
+
+    /** The answer to {@link CopyCall.AskConsumed} and {@link CopyCall.MarkConsumed}. */
+    record Consumed(boolean isConsumed) implements CopyAnswer {}
+
     /** A put is on all needed disks. */
     record Stored() implements CopyAnswer {}
 

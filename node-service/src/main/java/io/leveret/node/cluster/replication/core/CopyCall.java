@@ -32,6 +32,15 @@ public sealed interface CopyCall {
      */
     record Read(RunSet ids, boolean isLastingOnly) implements CopyCall {}
 
+    /** Asks a leader for the checksums of its oldest committed messages among these ids. It needs no session. */
+    record Checksum(RunSet ids) implements CopyCall {}
+
+    /** Asks the leader of an auto-delete queue whether it has consumers, or waits for their return. */
+    record AskConsumed() implements CopyCall {}
+
+    /** Tells the passive leader of an auto-delete queue what the active one has answered to {@link AskConsumed}. */
+    record MarkConsumed(boolean isConsumed) implements CopyCall {}
+
     /** A call for the queue of this name in the link's vhost. */
     record To(String queue, CopyCall call) {}
 }

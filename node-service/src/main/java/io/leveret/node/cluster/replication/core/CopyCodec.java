@@ -25,6 +25,12 @@ public final class CopyCodec {
     private static final int STORED = 6;
     private static final int PAGE = 7;
 
+    private static final int CHECKSUM = 32;
+    private static final int ASK_CONSUMED = 33;
+    private static final int MARK_CONSUMED = 34;
+    private static final int CHECKSUMS = 32;
+    private static final int CONSUMED = 33;
+
     private CopyCodec() {}
 
     public static void write(RecordWriter out, CopyCall call) {
@@ -34,6 +40,14 @@ public final class CopyCodec {
         } else if (call instanceof CopyCall.Compare compare) {
             begin(out, COMPARE, compare.session());
             writeHeld(out, compare.held());
+        } else if (call instanceof CopyCall.Checksum checksum) {
+            out.putByte(CHECKSUM);
+            out.putRuns(checksum.ids());
+        } else if (call instanceof CopyCall.AskConsumed) {
+            out.putByte(ASK_CONSUMED);
+        } else if (call instanceof CopyCall.MarkConsumed mark) {
+            out.putByte(MARK_CONSUMED);
+            out.putFlag(mark.isConsumed());
         } else if (call instanceof CopyCall.Pull pull) {
             begin(out, PULL, pull.session());
         } else if (call instanceof CopyCall.Put put) {
@@ -60,6 +74,9 @@ public final class CopyCodec {
             case PULL -> new CopyCall.Pull(in.getFixedLong());
             case PUT -> new CopyCall.Put(in.getFixedLong(), in.getList(CopyCodec::part), in.getRuns(), messages(in));
             case READ -> new CopyCall.Read(in.getRuns(), in.getFlag());
+            case CHECKSUM -> new CopyCall.Checksum(in.getRuns());
+            case ASK_CONSUMED -> new CopyCall.AskConsumed();
+            case MARK_CONSUMED -> new CopyCall.MarkConsumed(in.getFlag());
             default -> throw CodecException.unknown("a replication call of type", type);
         };
     }
@@ -86,6 +103,18 @@ public final class CopyCodec {
             out.putVar(batch.counts().messages());
             out.putVar(batch.counts().waiting());
             out.putByte(batch.counts().stillIn().ordinal());
+        } else if (answer instanceof CopyAnswer.Checksums page) {
+            out.putByte(CHECKSUMS);
+            out.putVar(page.incarnation());
+            out.putId(page.to());
+            out.putId(page.last());
+            out.putList(page.sums(), (to, each) -> {
+                to.putId(each.id());
+                to.putFixedLong(each.checksum());
+            });
+        } else if (answer instanceof CopyAnswer.Consumed consumed) {
+            out.putByte(CONSUMED);
+            out.putFlag(consumed.isConsumed());
         } else if (answer instanceof CopyAnswer.Page page) {
             out.putByte(PAGE);
             out.putList(page.copies(), ReplicaRecordCodec::writeCopy);
@@ -113,6 +142,13 @@ public final class CopyCodec {
                         new CopyAnswer.Counts(in.getVar(), in.getVar(), in.getConstant(QueueMode.values())));
             case STORED -> new CopyAnswer.Stored();
             case PAGE -> new CopyAnswer.Page(in.getList(ReplicaRecordCodec::readCopy), id(in));
+            case CHECKSUMS ->
+                new CopyAnswer.Checksums(
+                        in.getVar(),
+                        id(in),
+                        id(in),
+                        in.getList(from -> new CopyAnswer.Sum(id(from), from.getFixedLong())));
+            case CONSUMED -> new CopyAnswer.Consumed(in.getFlag());
             default -> throw CodecException.unknown("a replication answer of type", type);
         };
     }

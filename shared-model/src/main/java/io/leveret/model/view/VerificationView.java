@@ -1,0 +1,59 @@
+package io.leveret.model.view;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of the comparison of a passive vhost with the active one.
+ *
+ * @param queues those that this step has finished
+ * @param current the queue with which the next step goes on, and its figures so far
+ * @param total about how many queues there are
+ * @param cursor for the next step; null after the last
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record VerificationView(
+        List<Queue> queues,
+        @Nullable Queue current,
+        @JsonProperty("queues_total") int total,
+        @Nullable String cursor) {
+    /** Each message that stayed in the queue during the comparison is the same in both clusters. */
+    public static final String EQUAL = "equal";
+
+    /** No message stayed long enough to be compared. */
+    public static final String EMPTY = "empty";
+
+    /** Neither cluster has the queue any more. */
+    public static final String DELETED = "deleted";
+
+    /** The clusters differ, and the replication lag does not explain it. */
+    public static final String DIFFERENT = "different";
+
+    /** The clusters differ, and replication has not caught up. */
+    public static final String BEHIND = "behind";
+
+    /** Not all messages could be read. */
+    public static final String UNVERIFIED = "unverified";
+
+    /**
+     * The result for one queue.
+     *
+     * @param compared messages whose checksums were compared
+     * @param different those of them with other contents
+     * @param missing messages that only the active queue has
+     * @param extra messages that only the copy has
+     * @param skipped messages that left the queue before they could be compared
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Queue(
+            String name,
+            String result,
+            long compared,
+            long different,
+            long missing,
+            long extra,
+            long skipped,
+            @Nullable String reason) {}
+}
