@@ -10,7 +10,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
-import io.leveret.node.amqp.server.AmqpServerConfig;
+import io.leveret.node.amqp.server.ListenerSettings;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionRegistry;
@@ -86,7 +86,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     /** @param listener changes the AMQP listener, which has the defaults whatever the settings say */
-    public ControlFixture(Path folder, Map<String, String> environment, UnaryOperator<AmqpServerConfig> listener)
+    public ControlFixture(Path folder, Map<String, String> environment, UnaryOperator<ListenerSettings> listener)
             throws Exception {
         LoggedErrors.watch();
         Map<String, String> all = new HashMap<>(environment);
@@ -126,7 +126,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                         loops,
                         clock,
                         randomness),
-                listener.apply(AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "test", "1", name + "/1")),
+                listener.apply(new ListenerSettings()).on(0, "test", name + "/1"),
                 opened,
                 faults);
         amqp = parts.clients;

@@ -73,27 +73,25 @@ public record PartSettings(
     /** @param handshakes runs TLS handshakes */
     public AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakes) {
         TlsSettings settings = config.tls();
-        return AmqpServerConfig.of(
-                        new InetSocketAddress(0),
-                        config.nodeName().value(),
-                        version,
-                        config.nodeName() + "/" + identity.boot())
-                .withAddresses(config.amqp().listeners())
-                .withLogin(
-                        (int) config.amqp().heartbeat().toSeconds(),
-                        config.amqp().mechanisms())
-                .withSettleTimeout(config.consumerTimeout().toMillis())
-                .withLimits(config.limits().channelMax(), config.limits().server())
-                .withTls(
-                        settings == null || tls == null
-                                ? null
-                                : new TlsConfig(
-                                        settings.listeners(),
-                                        tls::context,
-                                        settings.clientCertificates(),
-                                        settings.loginFrom(),
-                                        settings.versions(),
-                                        handshakes));
+        return new AmqpServerConfig(
+                config.amqp().listeners(),
+                config.nodeName().value(),
+                version,
+                config.nodeName() + "/" + identity.boot(),
+                config.limits().channelMax(),
+                (int) config.amqp().heartbeat().toSeconds(),
+                config.amqp().mechanisms(),
+                config.consumerTimeout().toMillis(),
+                config.limits().server(),
+                settings == null || tls == null
+                        ? null
+                        : new TlsConfig(
+                                settings.listeners(),
+                                tls::context,
+                                settings.clientCertificates(),
+                                settings.loginFrom(),
+                                settings.versions(),
+                                handshakes));
     }
 
     /** @param data the data folder, which is not the configured one when a node has a standby */

@@ -192,7 +192,7 @@ final class AmqpChannel implements MethodChannel {
             } else {
                 Method method = (Method) command;
                 currentId = method.id();
-                method.accept(dispatch);
+                dispatch.run(method);
             }
         } catch (AmqpException
                 | AccessRefusedException

@@ -7,7 +7,6 @@ import io.leveret.node.amqp.wire.ChannelMethod;
 import io.leveret.node.amqp.wire.ConfirmMethod;
 import io.leveret.node.amqp.wire.ExchangeMethod;
 import io.leveret.node.amqp.wire.Method;
-import io.leveret.node.amqp.wire.MethodVisitor;
 import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
@@ -17,6 +16,9 @@ import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.clients.ChannelConsumers;
 import io.leveret.node.clients.ChannelPublisher;
 import io.leveret.node.clients.ChannelTransaction;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * Hands each method of an open channel to the part that runs it.
@@ -31,73 +33,73 @@ record ChannelDispatch(
         ChannelPublisher publisher,
         ChannelTransaction transaction,
         ChannelReplication replication,
-        Runnable close)
-        implements MethodVisitor {
-    @Override
-    public void onChannelOpen(ChannelMethod.Open method) {
-        throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
+        Runnable close) {
+    private static final Map<Class<?>, BiConsumer<ChannelDispatch, Method>> HANDLERS = new IdentityHashMap<>();
+
+    static {
+        on(ChannelMethod.Open.class, (to, method) -> {
+            throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
+        });
+        on(ChannelMethod.Flow.class, ChannelDispatch::flow);
+        on(ChannelMethod.Close.class, (to, method) -> to.close.run());
+        on(AccessMethod.Request.class, (to, method) -> to.channel.send(new AccessMethod.RequestOk(1)));
+        on(ExchangeMethod.Declare.class, (to, method) -> to.topology.declareExchange(method));
+        on(ExchangeMethod.Delete.class, (to, method) -> to.topology.deleteExchange(method));
+        on(ExchangeMethod.Bind.class, (to, method) -> to.topology.bindExchange(method));
+        on(ExchangeMethod.Unbind.class, (to, method) -> to.topology.unbindExchange(method));
+        on(QueueMethod.Declare.class, (to, method) -> to.topology.declareQueue(method));
+        on(QueueMethod.Bind.class, (to, method) -> to.topology.bindQueue(method));
+        on(QueueMethod.Unbind.class, (to, method) -> to.topology.unbindQueue(method));
+        on(QueueMethod.Purge.class, (to, method) -> to.topology.purgeQueue(method));
+        on(QueueMethod.Delete.class, (to, method) -> to.topology.deleteQueue(method));
+        on(BasicMethod.Qos.class, ChannelDispatch::qos);
+        on(BasicMethod.Consume.class, ChannelDispatch::consume);
+        on(BasicMethod.Cancel.class, ChannelDispatch::cancel);
+        // Any other publish goes to the publisher with its content.
+        on(BasicMethod.Publish.class, (to, method) -> {
+            throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
+        });
+        on(BasicMethod.Get.class, ChannelDispatch::get);
+        on(BasicMethod.Ack.class, ChannelDispatch::ack);
+        on(BasicMethod.Reject.class, ChannelDispatch::reject);
+        on(BasicMethod.Nack.class, ChannelDispatch::nack);
+        on(BasicMethod.Recover.class, ChannelDispatch::recover);
+        on(BasicMethod.RecoverAsync.class, (to, method) -> to.requeueAll(method.isRequeue()));
+        on(ConfirmMethod.Select.class, ChannelDispatch::selectConfirms);
+        on(
+                TxMethod.Select.class,
+                (to, method) -> to.transaction.select(() -> to.channel.send(new TxMethod.SelectOk())));
+        on(
+                TxMethod.Commit.class,
+                (to, method) -> to.transaction.commit(() -> to.channel.send(new TxMethod.CommitOk())));
+        on(TxMethod.Rollback.class, (to, method) -> to.rollback());
+        on(ReplicationMethod.class, (to, method) -> to.replication.take(method));
+        // The server waits for none of these. A close-ok answers the close of an earlier channel with the same number.
+        on(ChannelMethod.FlowOk.class, (to, method) -> {});
+        on(ChannelMethod.CloseOk.class, (to, method) -> {});
+        on(BasicMethod.CancelOk.class, (to, method) -> {});
     }
 
-    @Override
-    public void onChannelFlow(ChannelMethod.Flow method) {
+    private static <M extends Method> void on(Class<M> type, BiConsumer<ChannelDispatch, M> handler) {
+        HANDLERS.put(type, (to, method) -> handler.accept(to, type.cast(method)));
+    }
+
+    void run(Method method) {
+        BiConsumer<ChannelDispatch, Method> handler = HANDLERS.get(method.getClass());
+        if (handler == null) {
+            throw AmqpException.connection(ReplyCode.COMMAND_INVALID, "unimplemented method");
+        }
+        handler.accept(this, method);
+    }
+
+    private void flow(ChannelMethod.Flow method) {
         if (!method.isActive()) {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "active=false");
         }
         channel.send(new ChannelMethod.FlowOk(true));
     }
 
-    @Override
-    public void onChannelClose(ChannelMethod.Close method) {
-        close.run();
-    }
-
-    @Override
-    public void onExchangeDeclare(ExchangeMethod.Declare method) {
-        topology.declareExchange(method);
-    }
-
-    @Override
-    public void onExchangeDelete(ExchangeMethod.Delete method) {
-        topology.deleteExchange(method);
-    }
-
-    @Override
-    public void onExchangeBind(ExchangeMethod.Bind method) {
-        topology.bindExchange(method);
-    }
-
-    @Override
-    public void onExchangeUnbind(ExchangeMethod.Unbind method) {
-        topology.unbindExchange(method);
-    }
-
-    @Override
-    public void onQueueDeclare(QueueMethod.Declare method) {
-        topology.declareQueue(method);
-    }
-
-    @Override
-    public void onQueueBind(QueueMethod.Bind method) {
-        topology.bindQueue(method);
-    }
-
-    @Override
-    public void onQueueUnbind(QueueMethod.Unbind method) {
-        topology.unbindQueue(method);
-    }
-
-    @Override
-    public void onQueuePurge(QueueMethod.Purge method) {
-        topology.purgeQueue(method);
-    }
-
-    @Override
-    public void onQueueDelete(QueueMethod.Delete method) {
-        topology.deleteQueue(method);
-    }
-
-    @Override
-    public void onBasicQos(BasicMethod.Qos method) {
+    private void qos(BasicMethod.Qos method) {
         if (method.prefetchSize() != 0) {
             throw AmqpException.connection(
                     ReplyCode.NOT_IMPLEMENTED,
@@ -111,8 +113,7 @@ record ChannelDispatch(
         channel.send(new BasicMethod.QosOk());
     }
 
-    @Override
-    public void onBasicConsume(BasicMethod.Consume method) {
+    private void consume(BasicMethod.Consume method) {
         consumers.consume(
                 new ChannelConsumers.Request(
                         channel.resolveQueue(method.queue()),
@@ -129,20 +130,12 @@ record ChannelDispatch(
         }
     }
 
-    @Override
-    public void onBasicCancel(BasicMethod.Cancel method) {
+    private void cancel(BasicMethod.Cancel method) {
         String tag = method.consumerTag();
         consumers.cancel(tag, () -> answer(method.isNoWait(), new BasicMethod.CancelOk(tag)));
     }
 
-    @Override
-    public void onBasicPublish(BasicMethod.Publish method) {
-        // Any other publish goes to the publisher with its content.
-        throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
-    }
-
-    @Override
-    public void onBasicGet(BasicMethod.Get method) {
+    private void get(BasicMethod.Get method) {
         consumers.get(channel.resolveQueue(method.queue()), method.isNoAck(), got -> {
             if (got == null) {
                 channel.send(new BasicMethod.GetEmpty());
@@ -156,74 +149,38 @@ record ChannelDispatch(
         });
     }
 
-    @Override
-    public void onBasicAck(BasicMethod.Ack method) {
+    private void ack(BasicMethod.Ack method) {
         consumers.settle(method.deliveryTag(), method.isMultiple(), Settlement.ACK);
     }
 
-    @Override
-    public void onBasicReject(BasicMethod.Reject method) {
+    private void reject(BasicMethod.Reject method) {
         consumers.settle(method.deliveryTag(), false, method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
-    @Override
-    public void onBasicNack(BasicMethod.Nack method) {
+    private void nack(BasicMethod.Nack method) {
         consumers.settle(
                 method.deliveryTag(), method.isMultiple(), method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
-    @Override
-    public void onBasicRecover(BasicMethod.Recover method) {
-        recover(method.isRequeue());
+    private void recover(BasicMethod.Recover method) {
+        requeueAll(method.isRequeue());
         channel.send(new BasicMethod.RecoverOk());
     }
 
-    @Override
-    public void onBasicRecoverAsync(BasicMethod.RecoverAsync method) {
-        recover(method.isRequeue());
-    }
-
-    private void recover(boolean isRequeue) {
+    private void requeueAll(boolean isRequeue) {
         if (!isRequeue) {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "requeue=false");
         }
         consumers.recover();
     }
 
-    @Override
-    public void onConfirmSelect(ConfirmMethod.Select method) {
+    private void selectConfirms(ConfirmMethod.Select method) {
         publisher.select();
         answer(method.isNoWait(), new ConfirmMethod.SelectOk());
     }
 
-    @Override
-    public void onAccessRequest(AccessMethod.Request method) {
-        channel.send(new AccessMethod.RequestOk(1));
-    }
-
-    @Override
-    public void onTxSelect(TxMethod.Select method) {
-        transaction.select(() -> channel.send(new TxMethod.SelectOk()));
-    }
-
-    @Override
-    public void onTxCommit(TxMethod.Commit method) {
-        transaction.commit(() -> channel.send(new TxMethod.CommitOk()));
-    }
-
-    @Override
-    public void onTxRollback(TxMethod.Rollback method) {
+    private void rollback() {
         transaction.rollback();
         channel.send(new TxMethod.RollbackOk());
-    }
-
-    @Override
-    public void onReplication(ReplicationMethod method) {
-        replication.take(method);
-    }
-
-    @Override
-    public void onUnexpected(Method method) {
-        throw AmqpException.connection(ReplyCode.COMMAND_INVALID, "unimplemented method");
     }
 }

@@ -115,7 +115,7 @@ final class ConnectionHandler
                 () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, reading.isReading()),
                 () -> giveUp("missed heartbeats"));
         this.held = new HeldAnswer(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
-        this.decoder = new FrameDecoder(this, config.frameBytesMax());
+        this.decoder = new FrameDecoder(this, AmqpServerConfig.FRAME_BYTES_MAX);
         this.handshake = new Handshake(config, server, this);
         this.connectedAtMillis = clock.currentTimeMillis();
         this.timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_SECONDS_MAX));

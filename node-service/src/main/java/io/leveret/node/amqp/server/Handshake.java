@@ -153,8 +153,8 @@ final class Handshake implements Entrance.Visitor {
         if (found != null) {
             login = found;
             step = Step.TUNE_OK;
-            host.send(
-                    new ConnectionMethod.Tune(config.channelMax(), config.frameBytesMax(), config.heartbeatSeconds()));
+            host.send(new ConnectionMethod.Tune(
+                    config.channelMax(), AmqpServerConfig.FRAME_BYTES_MAX, config.heartbeatSeconds()));
             return;
         }
         String why = "failed to log in as user '" + Entrance.shown(user) + "' by " + mechanism;
@@ -170,7 +170,8 @@ final class Handshake implements Entrance.Visitor {
     }
 
     private void tune(ConnectionMethod.TuneOk tuneOk) {
-        boolean isFrameFine = tuneOk.frameMax() >= FRAME_BYTES_MIN && tuneOk.frameMax() <= config.frameBytesMax();
+        boolean isFrameFine =
+                tuneOk.frameMax() >= FRAME_BYTES_MIN && tuneOk.frameMax() <= AmqpServerConfig.FRAME_BYTES_MAX;
         boolean isChannelFine = tuneOk.channelMax() >= 1 && tuneOk.channelMax() <= config.channelMax();
         if (!isFrameFine || !isChannelFine) {
             host.drop("asked for frame_max=" + tuneOk.frameMax() + ", channel_max=" + tuneOk.channelMax()

@@ -19,11 +19,6 @@ public sealed interface AccessMethod extends Method {
             Fields.writeShortString(out, realm);
             out.writeByte(0);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onAccessRequest(this);
-        }
     }
 
     /** Server: a ticket, which grants nothing and is never checked. */

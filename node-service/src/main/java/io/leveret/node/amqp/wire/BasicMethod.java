@@ -23,11 +23,6 @@ public sealed interface BasicMethod extends Method {
             out.writeShort(prefetchCount);
             Fields.writeBits(out, isGlobal);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicQos(this);
-        }
     }
 
     /** Server: the prefetch is set. */
@@ -61,11 +56,6 @@ public sealed interface BasicMethod extends Method {
             Fields.writeBits(out, isNoLocal, isNoAck, isExclusive, isNoWait);
             Fields.writeTable(out, arguments);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicConsume(this);
-        }
     }
 
     /** Server: the consumer is started. */
@@ -94,11 +84,6 @@ public sealed interface BasicMethod extends Method {
             Fields.writeShortString(out, consumerTag);
             Fields.writeBits(out, isNoWait);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicCancel(this);
-        }
     }
 
     /** The answer to a cancel. */
@@ -111,11 +96,6 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             Fields.writeShortString(out, consumerTag);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicCancelOk(this);
         }
     }
 
@@ -138,11 +118,6 @@ public sealed interface BasicMethod extends Method {
             Fields.writeShortString(out, exchange);
             Fields.writeShortString(out, routingKey);
             Fields.writeBits(out, isMandatory, isImmediate);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicPublish(this);
         }
     }
 
@@ -202,11 +177,6 @@ public sealed interface BasicMethod extends Method {
             Fields.writeShortString(out, queue);
             Fields.writeBits(out, isNoAck);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicGet(this);
-        }
     }
 
     /** Server: delivers the message that the client asked for; its content follows. */
@@ -257,11 +227,6 @@ public sealed interface BasicMethod extends Method {
             out.writeLong(deliveryTag);
             Fields.writeBits(out, isMultiple);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicAck(this);
-        }
     }
 
     /** Client: rejects one delivery. */
@@ -277,11 +242,6 @@ public sealed interface BasicMethod extends Method {
             out.writeLong(deliveryTag);
             Fields.writeBits(out, isRequeue);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicReject(this);
-        }
     }
 
     /** Client: requeues all unsettled deliveries; there is no answer. */
@@ -295,11 +255,6 @@ public sealed interface BasicMethod extends Method {
         public void write(ByteBuf out) {
             Fields.writeBits(out, isRequeue);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicRecoverAsync(this);
-        }
     }
 
     /** Client: requeues all unsettled deliveries. */
@@ -312,11 +267,6 @@ public sealed interface BasicMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             Fields.writeBits(out, isRequeue);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicRecover(this);
         }
     }
 
@@ -335,11 +285,6 @@ public sealed interface BasicMethod extends Method {
         public void write(ByteBuf out) {
             out.writeLong(deliveryTag);
             Fields.writeBits(out, isMultiple, isRequeue);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onBasicNack(this);
         }
     }
 }

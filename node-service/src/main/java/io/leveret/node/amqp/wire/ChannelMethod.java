@@ -17,11 +17,6 @@ public sealed interface ChannelMethod extends Method {
         public void write(ByteBuf out) {
             out.writeByte(0);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onChannelOpen(this);
-        }
     }
 
     /** Server: the channel is open. */
@@ -48,11 +43,6 @@ public sealed interface ChannelMethod extends Method {
         public void write(ByteBuf out) {
             Fields.writeBits(out, isActive);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onChannelFlow(this);
-        }
     }
 
     /** The answer to a flow. */
@@ -65,11 +55,6 @@ public sealed interface ChannelMethod extends Method {
         @Override
         public void write(ByteBuf out) {
             Fields.writeBits(out, isActive);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onChannelFlowOk(this);
         }
     }
 
@@ -90,18 +75,8 @@ public sealed interface ChannelMethod extends Method {
             out.writeShort(failedClassId);
             out.writeShort(failedMethodId);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onChannelClose(this);
-        }
     }
 
     /** The answer to a close. */
-    record CloseOk() implements ChannelMethod {
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onChannelCloseOk(this);
-        }
-    }
+    record CloseOk() implements ChannelMethod {}
 }

@@ -17,11 +17,6 @@ public sealed interface ConfirmMethod extends Method {
         public void write(ByteBuf out) {
             Fields.writeBits(out, isNoWait);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onConfirmSelect(this);
-        }
     }
 
     /** Server: the channel is in confirm mode. */

@@ -44,11 +44,6 @@ public sealed interface ExchangeMethod extends Method {
             Fields.writeBits(out, isPassive, isDurable, isAutoDelete, isInternal, isNoWait);
             Fields.writeTable(out, arguments);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onExchangeDeclare(this);
-        }
     }
 
     /** Server: the exchange exists. */
@@ -68,11 +63,6 @@ public sealed interface ExchangeMethod extends Method {
             out.writeShort(0);
             Fields.writeShortString(out, exchange);
             Fields.writeBits(out, isIfUnused, isNoWait);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onExchangeDelete(this);
         }
     }
 
@@ -106,11 +96,6 @@ public sealed interface ExchangeMethod extends Method {
             Fields.writeBits(out, isNoWait);
             Fields.writeTable(out, arguments);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onExchangeBind(this);
-        }
     }
 
     /** Server: the exchanges are bound. */
@@ -142,11 +127,6 @@ public sealed interface ExchangeMethod extends Method {
             Fields.writeShortString(out, routingKey);
             Fields.writeBits(out, isNoWait);
             Fields.writeTable(out, arguments);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onExchangeUnbind(this);
         }
     }
 

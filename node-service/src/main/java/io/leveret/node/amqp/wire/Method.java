@@ -21,11 +21,6 @@ public sealed interface Method
     /** Writes the arguments, if the method has any. */
     default void write(ByteBuf out) {}
 
-    /** Calls the visitor's method for this AMQP method. */
-    default void accept(MethodVisitor visitor) {
-        visitor.onUnexpected(this);
-    }
-
     default int classId() {
         return id() >>> 16;
     }

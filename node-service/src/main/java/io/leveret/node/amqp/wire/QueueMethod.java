@@ -40,11 +40,6 @@ public sealed interface QueueMethod extends Method {
             Fields.writeBits(out, isPassive, isDurable, isExclusive, isAutoDelete, isNoWait);
             Fields.writeTable(out, arguments);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onQueueDeclare(this);
-        }
     }
 
     /** Server: the queue exists. */
@@ -87,11 +82,6 @@ public sealed interface QueueMethod extends Method {
             Fields.writeBits(out, isNoWait);
             Fields.writeTable(out, arguments);
         }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onQueueBind(this);
-        }
     }
 
     /** Server: the queue is bound. */
@@ -111,11 +101,6 @@ public sealed interface QueueMethod extends Method {
             out.writeShort(0);
             Fields.writeShortString(out, queue);
             Fields.writeBits(out, isNoWait);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onQueuePurge(this);
         }
     }
 
@@ -146,11 +131,6 @@ public sealed interface QueueMethod extends Method {
             out.writeShort(0);
             Fields.writeShortString(out, queue);
             Fields.writeBits(out, isIfUnused, isIfEmpty, isNoWait);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onQueueDelete(this);
         }
     }
 
@@ -186,11 +166,6 @@ public sealed interface QueueMethod extends Method {
             Fields.writeShortString(out, exchange);
             Fields.writeShortString(out, routingKey);
             Fields.writeTable(out, arguments);
-        }
-
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onQueueUnbind(this);
         }
     }
 

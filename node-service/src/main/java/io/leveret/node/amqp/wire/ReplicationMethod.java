@@ -34,9 +34,4 @@ public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method 
         Fields.writeBits(out, isLast);
         Fields.writeLongString(out, bytes);
     }
-
-    @Override
-    public void accept(MethodVisitor visitor) {
-        visitor.onReplication(this);
-    }
 }

@@ -5,34 +5,19 @@ public sealed interface TxMethod extends Method {
     int CLASS_ID = 90;
 
     /** Client: enters transaction mode. */
-    record Select() implements TxMethod {
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onTxSelect(this);
-        }
-    }
+    record Select() implements TxMethod {}
 
     /** Server: the channel is in transaction mode. */
     record SelectOk() implements TxMethod {}
 
     /** Client: commits the transaction. */
-    record Commit() implements TxMethod {
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onTxCommit(this);
-        }
-    }
+    record Commit() implements TxMethod {}
 
     /** Server: the transaction is committed. */
     record CommitOk() implements TxMethod {}
 
     /** Client: rolls the transaction back. */
-    record Rollback() implements TxMethod {
-        @Override
-        public void accept(MethodVisitor visitor) {
-            visitor.onTxRollback(this);
-        }
-    }
+    record Rollback() implements TxMethod {}
 
     /** Server: the transaction is rolled back. */
     record RollbackOk() implements TxMethod {}

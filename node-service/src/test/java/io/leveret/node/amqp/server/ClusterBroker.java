@@ -118,8 +118,7 @@ final class ClusterBroker implements AutoCloseable {
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
             ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), randomness);
-            AmqpServerConfig amqp =
-                    AmqpServerConfig.of(new InetSocketAddress("127.0.0.1", 0), "golden", "1", name + "/1");
+            AmqpServerConfig amqp = new ListenerSettings().on(0, "golden", name + "/1");
             server = opened(new ClientServer(
                     amqp.limits(),
                     amqp.ownerPrefix(),

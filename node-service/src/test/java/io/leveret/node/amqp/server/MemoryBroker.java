@@ -24,8 +24,6 @@ import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.SystemClock;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -64,15 +62,14 @@ final class MemoryBroker implements AutoCloseable {
         this(loopCount, port, config -> config.withSettleTimeout(settleTimeoutMillis));
     }
 
-    MemoryBroker(int loopCount, int port, UnaryOperator<AmqpServerConfig> settings) {
+    MemoryBroker(int loopCount, int port, UnaryOperator<ListenerSettings> settings) {
         loops = new EventLoops(loopCount, faults);
         definitions.addListener((delta, image) -> apply(delta));
         define();
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(
                 definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
         authenticator = new Authenticator(definitions, hashing, Set.of(), System::nanoTime);
-        AmqpServerConfig amqp = settings.apply(AmqpServerConfig.of(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), "golden", "1", "rabbit1@localhost/1"));
+        AmqpServerConfig amqp = settings.apply(new ListenerSettings()).on(port, "golden", "rabbit1@localhost/1");
         server = new ClientServer(
                 amqp.limits(),
                 amqp.ownerPrefix(),

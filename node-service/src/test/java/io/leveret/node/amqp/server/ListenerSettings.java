@@ -1,0 +1,50 @@
+package io.leveret.node.amqp.server;
+
+import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.clients.TlsConfig;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** An AMQP listener on loopback with RabbitMQ's defaults, of which a test changes some. */
+public final class ListenerSettings {
+    private int channelMax = 2047;
+    private long settleTimeoutMillis = 1_800_000;
+    private ServerLimits limits = ServerLimits.usual(Long.MAX_VALUE);
+    private TlsConfig tls;
+
+    public ListenerSettings withSettleTimeout(long millis) {
+        settleTimeoutMillis = millis;
+        return this;
+    }
+
+    public ListenerSettings withLimits(int channels, ServerLimits others) {
+        channelMax = channels;
+        limits = others;
+        return this;
+    }
+
+    public ListenerSettings withTls(TlsConfig settings) {
+        tls = settings;
+        return this;
+    }
+
+    public int channelMax() {
+        return channelMax;
+    }
+
+    /** @param port 0 takes a free one */
+    public AmqpServerConfig on(int port, String clusterName, String ownerPrefix) {
+        return new AmqpServerConfig(
+                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
+                clusterName,
+                "1",
+                ownerPrefix,
+                channelMax,
+                60,
+                AmqpServerConfig.MECHANISMS,
+                settleTimeoutMillis,
+                limits,
+                tls);
+    }
+}
