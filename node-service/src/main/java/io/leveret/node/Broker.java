@@ -154,6 +154,7 @@ final class Broker implements MemberCommands.OpenBroker {
             WorkerPool changes = open(new WorkerPool("events", 1, EVENTS_WAITING_MAX));
             open(data.lock());
             settings = PartSettings.of(config, data.path(), version, tls);
+            settings.adoptSecret(data.path());
             identity = NodeIdentity.raise(data.path(), randomness, clock);
             diskDeadline = open(new DiskDeadline(config.diskDeadline(), clock));
             journal = open(data.openJournal(clock, faults, diskDeadline));

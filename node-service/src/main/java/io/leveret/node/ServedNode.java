@@ -1,12 +1,16 @@
 package io.leveret.node;
 
+import io.leveret.model.control.ControlSignature;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.config.PartSettings;
 import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.ControlApi;
 import io.leveret.node.control.http.ControlServer;
 import io.leveret.node.control.http.ControlTls;
+import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.TlsFront;
+import io.leveret.node.control.ports.PortCheck;
+import io.leveret.node.control.ports.PortWatch;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.lifecycle.DataFolder;
 import io.leveret.node.prometheus.MetricsServer;
@@ -40,11 +44,12 @@ public final class ServedNode implements AutoCloseable {
      * @throws RuntimeException when a port is taken, or a certificate cannot be used
      */
     public ServedNode(NodeConfig config) {
-        convertOldData(config);
-        TlsSettings tls = config.tls();
-        TlsMaterial material =
-                tls == null ? null : opened.add(new WatchedBundles(tls.files())).material();
+        prepareData(config);
         FaultHandler faults = new FatalFaultHandler();
+        TlsSettings tls = config.tls();
+        TlsMaterial material = tls == null
+                ? null
+                : opened.add(new WatchedBundles(tls.files(), faults)).material();
         process = new NodeProcess(config, faults, VERSION, material, serves -> isReady = serves);
         opened.add(new MetricsServer(config.metrics(), process::metrics, process::messagesSetAside));
         serveControl(config, tls != null && tls.isForCluster() ? material : null, faults);
@@ -54,26 +59,31 @@ public final class ServedNode implements AutoCloseable {
         InetSocketAddress address =
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort());
         InetAddress loopback = InetAddress.getLoopbackAddress();
+        ControlTls offered = new ControlTls(tls, config.isTlsRequired());
         ControlServer server = opened.add(new ControlServer(
                 tls == null ? address : new InetSocketAddress(loopback, 0),
-                ControlApi.servlet(
-                        process,
-                        config.secret(),
-                        new SystemClock(),
-                        new SecureRandomness(),
-                        new ControlTls(tls, config.isTlsRequired())),
+                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), offered),
                 () -> isReady && !refusesClients()));
         if (tls != null) {
             opened.add(new TlsFront(address, new InetSocketAddress(loopback, server.port()), tls, faults));
         }
+        PeerControl peers = new PeerControl(
+                new ControlSignature(config.secret()), new SystemClock(), new SecureRandomness(), offered.isRequired());
+        opened.add(new PortWatch(new PortCheck(process, peers, offered), faults));
     }
 
     /** Before the ports open: asked meanwhile, this node would seem to belong to another cluster than its converted peers. */
-    private static void convertOldData(NodeConfig config) {
+    private static void prepareData(NodeConfig config) {
         DataUpgrade upgrade = PartSettings.upgrade(config);
         try {
             if (config.standby() == null && upgrade.isDue()) {
                 new DataFolder(config.data(), null).change(upgrade::run);
+            }
+            // The checks before a start read the Raft log. A standby has no such checks, and gets its data later.
+            if (config.standby() == null && config.isSecretChanged()) {
+                new DataFolder(config.data(), null)
+                        .change(() -> PartSettings.of(config, config.data(), VERSION, null)
+                                .adoptSecret(config.data()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -5,6 +5,7 @@ import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
+import io.leveret.model.view.UnreachablePorts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,11 +22,16 @@ final class ClusterStatus {
     /** States in which a node can tell about members only. */
     private static final Set<String> NOT_SERVING = Set.of("starting", "waiting", "leaving");
 
+    private static final String PORTS = "Unreachable inter-node ports";
+
     private final Call call;
     private final JsonNode nodes;
     private final JsonNode overview;
     private final JsonNode features;
     private final JsonNode members;
+
+    /** Null for a node before release 1.1.0, which cannot tell. */
+    private final @Nullable JsonNode unreachable;
     /** Null for a node before release 1.1.0, which cannot tell. */
     private final @Nullable JsonNode incomplete;
 
@@ -35,6 +41,7 @@ final class ClusterStatus {
         this.overview = call.client().get("/overview");
         this.features = call.client().get("/feature-flags");
         this.members = members(call);
+        this.unreachable = unreachable(call);
         ControlClient.Answer answer = call.client().ask("GET", "/incomplete-queues", null);
         this.incomplete =
                 answer.isMissing() ? null : ControlClient.accepted(answer).body();
@@ -47,10 +54,13 @@ final class ClusterStatus {
         String state = call.client().state();
         if (NOT_SERVING.contains(state)) {
             JsonNode members = members(call);
-            call.print(
-                    call.isJson()
-                            ? Texts.NODES.objectNode().set("members", members).toString()
-                            : memberLines(members));
+            JsonNode unreachable = unreachable(call);
+            if (call.isJson()) {
+                call.print(Texts.NODES.objectNode().set("members", members).set("unreachable_ports", unreachable));
+            } else {
+                String ports = portLines(unreachable);
+                call.print(memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS + "\n\n" + ports));
+            }
             // Scripts repeat this command until it succeeds, to wait for the node.
             throw CtlFailure.error(CtlFailure.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
         }
@@ -68,6 +78,21 @@ final class ClusterStatus {
         return answer.isMissing()
                 ? Texts.NODES.arrayNode()
                 : ControlClient.accepted(answer).body();
+    }
+
+    private static @Nullable JsonNode unreachable(Call call) {
+        ControlClient.Answer answer = call.client().ask("GET", "/node/process/unreachable-ports/all", null);
+        return answer.isMissing() ? null : ControlClient.accepted(answer).body();
+    }
+
+    private static String portLines(@Nullable JsonNode unreachable) {
+        return unreachable == null
+                ? ""
+                : unreachable.values().stream()
+                        .map(each -> ControlClient.JSON
+                                .treeToValue(each, UnreachablePorts.class)
+                                .describe())
+                        .collect(lines());
     }
 
     private static String memberLines(JsonNode members) {
@@ -164,6 +189,9 @@ final class ClusterStatus {
                                 + ListenerLines.text("interface", listener))
                         .collect(lines()));
         section("Members", memberLines(members));
+        if (unreachable != null && !unreachable.isEmpty()) {
+            section(PORTS, portLines(unreachable));
+        }
         if (incomplete != null && !incomplete.isEmpty()) {
             section("Incomplete queues", SafetyVerbs.incomplete(incomplete));
         }
@@ -251,6 +279,7 @@ final class ClusterStatus {
         json.set(
                 "running_nodes",
                 Texts.of(running().stream().map(ClusterStatus::name).toList()));
+        json.set("unreachable_ports", unreachable);
         json.set("versions", versions);
         return json;
     }

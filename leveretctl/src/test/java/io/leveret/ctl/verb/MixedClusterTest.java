@@ -65,4 +65,16 @@ class MixedClusterTest extends CtlTest {
         version = 1;
         assertThat(run("set_cluster_name", "x").err()).contains("earlier release");
     }
+
+    @Test
+    void aNodeThatWaitsNamesThePortsThatItCannotReach() {
+        answers.put("GET /node/process", "200 {\"state\":\"starting\"}");
+        answers.put("GET /members", "200 [{\"name\":\"a\"}]");
+        assertThat(run("cluster_status").out()).contains("Node: a").doesNotContain("Unreachable");
+        answers.put("GET /node/process/unreachable-ports/all", """
+                200 [{"from":"a","to":"b","host":"h","ports":[{"protocol":"Raft","port":1}],"reason":"no TLS"}]""");
+        assertThat(run("cluster_status").out())
+                .contains("Unreachable inter-node ports\n\na cannot reach b at h, port 1 (Raft): no TLS");
+        assertThat(run("cluster_status", "--formatter", "json").out()).contains("\"unreachable_ports\":[{");
+    }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the nodes that a new node looks for, including itself
  * @param isSafeMode the node only holds the metadata, so that an operator can remove a definition
+ * @param isSecretChanged the data may be of another secret
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
  * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
  * @param netTickTime a node that is silent for this long counts as down
@@ -38,6 +39,7 @@ public record NodeConfig(
         boolean isSafeMode,
         Path data,
         String secret,
+        boolean isSecretChanged,
         List<MemberAddress> members,
         DiscoverySettings discovery,
         AmqpSettings amqp,
@@ -93,6 +95,7 @@ public record NodeConfig(
                 settings.flag("LEVERET_SAFE_MODE"),
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
+                settings.flag("LEVERET_SECRET_CHANGED"),
                 members,
                 discovery,
                 AmqpSettings.read(settings),

@@ -14,6 +14,7 @@ import io.leveret.node.cluster.placement.DeclarationPlacement;
 import io.leveret.node.cluster.raft.MemberFiles;
 import io.leveret.node.cluster.raft.MetadataFolder;
 import io.leveret.node.cluster.raft.MetadataSettings;
+import io.leveret.node.cluster.raft.SecretChange;
 import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.WorkerPool;
@@ -115,7 +116,14 @@ public record PartSettings(
                 usual.pauseAfter(),
                 usual.proposalDeadline(),
                 usual.snapshotEntries(),
-                tls == null || !isForCluster() ? null : new MetadataSettings.Tls(tls.keys(), tls.authorities()));
+                isForCluster() ? tls : null);
+    }
+
+    /** Lets the data open under a new secret, if the operator says that it has changed. The caller holds its lock. */
+    public void adoptSecret(Path data) throws IOException {
+        if (config.isSecretChanged()) {
+            SecretChange.adopt(metadata(data));
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.RequestGuard;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.migration.MigrationResource;
+import io.leveret.node.control.ports.PortCheck;
 import io.leveret.node.control.resource.BackupResource;
 import io.leveret.node.control.resource.BridgeResource;
 import io.leveret.node.control.resource.ConnectionResource;
@@ -65,18 +66,20 @@ public final class ControlApi {
     public static HttpServlet servlet(
             NodeControl node, String secret, NodeClock clock, Randomness randomness, ControlTls tls) {
         ControlSignature signature = new ControlSignature(secret);
-        Resources resources = new Resources(node, new PeerControl(signature, clock, randomness, tls.isRequired()));
+        PeerControl peers = new PeerControl(signature, clock, randomness, tls.isRequired());
+        Resources resources = new Resources(node, peers);
         byte[] name = new byte[RECEIVER_BYTES];
         randomness.fill(name);
         RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name), tls);
         MessagePool withoutBroker = new MessagePool(HeapShare.MESSAGES::bytes);
-        return new ControlServlet(guard, RecordedRoutes.of(routes(resources, clock), resources), () -> {
+        Routes routes = routes(resources, new PortCheck(node, peers, tls), clock);
+        return new ControlServlet(guard, RecordedRoutes.of(routes, resources), () -> {
             ControlScope scope = node.scope();
             return scope == null ? withoutBroker : scope.memory();
         });
     }
 
-    static Routes routes(Resources resources, NodeClock clock) {
+    static Routes routes(Resources resources, PortCheck ports, NodeClock clock) {
         Routes routes = new Routes();
 
         new NodeResource(resources).addTo(routes);
@@ -86,6 +89,7 @@ public final class ControlApi {
         new OverviewResource(resources).addTo(routes);
         new MetricHistoryResource(resources).addTo(routes);
         new MemberResource(resources).addTo(routes);
+        ports.addTo(routes);
         new FeatureResource(resources).addTo(routes);
         new SafetyResource(resources).addTo(routes);
         new TimelineResource(resources).addTo(routes);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Passes each call to the trust manager that was loaded last, for libraries that keep the trust manager they were
  * given.
  */
-final class ReloadableTrustManager extends X509ExtendedTrustManager {
+class ReloadableTrustManager extends X509ExtendedTrustManager {
     private final Supplier<X509ExtendedTrustManager> latest;
 
     ReloadableTrustManager(Supplier<X509ExtendedTrustManager> latest) {

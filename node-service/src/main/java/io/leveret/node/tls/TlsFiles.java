@@ -1,9 +1,14 @@
 package io.leveret.node.tls;
 
+import io.leveret.model.Causes;
+import io.leveret.model.control.ControlSignature;
 import io.leveret.model.server.PemKey;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,44 +26,23 @@ public record TlsFiles(
         @Nullable String password,
         @Nullable Path authorities) {
 
-    /** The name of the SSL bundle with this node's certificate and key. */
-    static final String KEY_BUNDLE = "leveret";
-
-    /** The name of the SSL bundle with the authorities. */
-    static final String AUTHORITIES_BUNDLE = "leveret-authorities";
-
-    /** Certificate and key are two files: they are read again when neither has changed for this long. */
-    private static final String QUIET_PERIOD = "2s";
-
-    /**
-     * The Spring Boot properties that make SSL bundles of these files. The bundles are reloaded when a file changes.
-     */
-    public Map<String, Object> bundles() {
-        Map<String, Object> properties = new HashMap<>();
-        properties.put("spring.ssl.bundle.watch.file.quiet-period", QUIET_PERIOD);
-        if (key != null) {
-            String bundle = "spring.ssl.bundle.pem." + KEY_BUNDLE;
-            properties.put(bundle + ".reload-on-update", true);
-            properties.put(bundle + ".keystore.certificate", certificate.toUri().toString());
-            properties.put(bundle + ".keystore.private-key", key.toUri().toString());
-            properties.put(bundle + ".keystore.verify-keys", true);
-        } else {
-            String bundle = "spring.ssl.bundle.jks." + KEY_BUNDLE;
-            properties.put(bundle + ".reload-on-update", true);
-            properties.put(bundle + ".keystore.location", certificate.toUri().toString());
-            properties.put(bundle + ".keystore.type", "PKCS12");
-            properties.put(bundle + ".keystore.password", password == null ? "" : password);
-        }
-        if (authorities != null) {
-            String bundle = "spring.ssl.bundle.pem." + AUTHORITIES_BUNDLE;
-            properties.put(bundle + ".reload-on-update", true);
-            properties.put(
-                    bundle + ".truststore.certificate", authorities.toUri().toString());
-        }
-        return properties;
+    /** A value for each file that changes with its content. */
+    List<String> digests() {
+        return Stream.of(certificate, key, authorities)
+                .filter(Objects::nonNull)
+                .map(TlsFiles::digest)
+                .toList();
     }
 
-    /** Null for a PKCS12 store. The bundles need it as a resolver of their context. */
+    private static String digest(Path file) {
+        try {
+            return ControlSignature.digest(Files.readAllBytes(file));
+        } catch (IOException e) {
+            return Causes.describe(e);
+        }
+    }
+
+    /** Null for a PKCS12 store. */
     public @Nullable PemKey pemKey() {
         return key == null ? null : new PemKey(key.toUri().toString(), password);
     }

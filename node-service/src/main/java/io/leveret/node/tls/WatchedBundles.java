@@ -1,35 +1,68 @@
 package io.leveret.node.tls;
 
-import io.leveret.model.server.PemKey;
-import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.core.env.MapPropertySource;
+import io.leveret.model.Causes;
+import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.FaultHandler;
+import io.leveret.node.runtime.Worker;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 
-/** Reads the files for TLS, and again when they change. A small Spring context does that, and owns the watching thread. */
+/**
+ * Loads the TLS files, and again when they have changed. Certificate, key and CA bundle take effect together or not at
+ * all. It compares their contents, so it also notices replaced symbolic links and files on a network mount. Has its own thread.
+ */
 public final class WatchedBundles implements AutoCloseable {
-    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    private static final Logger LOG = LoggerFactory.getLogger(WatchedBundles.class);
+
+    /** The files are replaced one by one, so they are loaded only when none has changed for this long. */
+    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final TlsFiles files;
     private final TlsMaterial material;
+    private final Worker worker;
+    private List<String> seen;
+    private List<String> tried;
 
     /** @throws RuntimeException when the files cannot be used */
-    public WatchedBundles(TlsFiles files) {
-        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("tls", files.bundles()));
-        PemKey key = files.pemKey();
-        if (key != null) {
-            context.addProtocolResolver(key);
-        }
-        context.register(SslAutoConfiguration.class);
-        context.refresh();
-        material = new TlsMaterial(context.getBean(SslBundles.class), files.authorities() != null);
+    public WatchedBundles(TlsFiles files, FaultHandler faults) {
+        this.files = files;
+        seen = files.digests();
+        tried = seen;
+        material = new TlsMaterial(LoadedFiles.of(files));
+        worker = Worker.start("tls-files", this::look, faults);
     }
 
-    /** Always has what was read last. */
+    private long look() {
+        List<String> now = files.digests();
+        if (now.equals(seen) && !now.equals(tried)) {
+            tried = now;
+            Throwable fault = Containment.faultOf(this::reload);
+            if (fault != null) {
+                LOG.warn(
+                        "the TLS files have changed but cannot be used, so the previous ones stay in use: {}",
+                        Causes.describe(NestedExceptionUtils.getMostSpecificCause(fault)));
+            }
+        }
+        seen = now;
+        return LOOK_NANOS;
+    }
+
+    private void reload() {
+        LoadedFiles loaded = LoadedFiles.of(files);
+        material.replace(loaded);
+        LOG.info("the TLS certificates were reloaded; new connections use them: {}", loaded);
+    }
+
+    /** Always has what was loaded last. */
     public TlsMaterial material() {
         return material;
     }
 
     @Override
     public void close() {
-        context.close();
+        worker.close();
     }
 }

@@ -37,8 +37,7 @@ class AccessSettingsTest {
         TlsSettings plain = NodeConfig.fromEnvironment(environment).tls();
         assertThat(plain.listeners()).extracting(InetSocketAddress::getPort).containsExactly(5671);
         assertThat(plain.clientCertificates()).isEqualTo(ClientCertificates.NOT_ASKED);
-        assertThat(plain.files().bundles())
-                .containsEntry("spring.ssl.bundle.pem.leveret.keystore.certificate", "file:///etc/server.pem");
+        assertThat(plain.files().certificate()).hasToString("/etc/server.pem");
         environment.put("LEVERET_TLS_CA", "/etc/ca.pem");
         environment.put("LEVERET_TLS_VERIFY_PEER", "true");
         environment.put("LEVERET_TLS_LOGIN_FROM", "common_name");

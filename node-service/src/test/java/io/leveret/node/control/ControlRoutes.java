@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.node.control.ports.PortCheck;
 import io.leveret.node.control.resource.Resources;
 import io.leveret.node.runtime.SystemClock;
 import java.util.List;
@@ -11,6 +12,7 @@ public final class ControlRoutes {
     /** Method and path of each, such as {@code PUT queues/{vhost}/{queue}}. */
     @SuppressWarnings("NullAway") // no route is called
     public static List<String> names() {
-        return ControlApi.routes(new Resources(null, null), new SystemClock()).names();
+        return ControlApi.routes(new Resources(null, null), new PortCheck(null, null, null), new SystemClock())
+                .names();
     }
 }

@@ -67,11 +67,13 @@ class ControlTlsTest {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         Path own = Files.createTempDirectory(folder, "tls");
-        return files.add(new WatchedBundles(new TlsFiles(
-                        Files.writeString(own.resolve("pem"), made.getCertificatePEM()),
-                        Files.writeString(own.resolve("key"), made.getPrivateKeyPEM()),
-                        null,
-                        null)))
+        return files.add(new WatchedBundles(
+                        new TlsFiles(
+                                Files.writeString(own.resolve("pem"), made.getCertificatePEM()),
+                                Files.writeString(own.resolve("key"), made.getPrivateKeyPEM()),
+                                null,
+                                null),
+                        (what, cause) -> faults.add(what)))
                 .material();
     }
 

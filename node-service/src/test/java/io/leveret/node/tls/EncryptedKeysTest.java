@@ -3,6 +3,7 @@ package io.leveret.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leveret.node.runtime.RecordedFaults;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.StringWriter;
@@ -45,15 +46,15 @@ class EncryptedKeysTest {
                 folder.resolve("both.pem"),
                 own.getCertificatePEM() + encrypted(own.getKeyPair().getPrivate(), cipher));
 
-        try (WatchedBundles bundles = new WatchedBundles(new TlsFiles(both, both, PASSWORD, null))) {
+        try (WatchedBundles bundles =
+                new WatchedBundles(new TlsFiles(both, both, PASSWORD, null), new RecordedFaults())) {
             assertThat(bundles.material().certificates())
                     .containsExactly(own.getCertificate().getEncoded());
         }
         assertThat(ClientTls.of(Map.of("certfile", both.toString(), "password", PASSWORD), false)
                         .context())
                 .isNotNull();
-        assertThatThrownBy(() -> new WatchedBundles(new TlsFiles(both, both, "black tea", null)))
-                .rootCause()
+        assertThatThrownBy(() -> new WatchedBundles(new TlsFiles(both, both, "black tea", null), new RecordedFaults()))
                 .hasMessageContainingAll("both.pem", "Check its password");
         assertThatThrownBy(() -> new TlsFiles(both, both, null, null).pemKey().read())
                 .hasMessageContaining("is encrypted. Set its password");

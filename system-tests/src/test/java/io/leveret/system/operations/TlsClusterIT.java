@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two nodes whose link, Raft and control API use TLS. */
 class TlsClusterIT {
     @Test
-    void nodesAgreeAndMirrorOverTls(@TempDir Path files) throws Exception {
+    void nodesAgreeAndMirrorOverTlsAndTakeANewAuthority(@TempDir Path files) throws Exception {
         Instant end = Instant.now().plus(Duration.ofDays(90));
         X509Bundle authority = new CertificateBuilder()
                 .subject("CN=Cluster CA")
@@ -68,6 +69,46 @@ class TlsClusterIT {
                                         .out())
                                 .contains("ha.q\t99"));
             }
+            changeAuthority(cluster, files, authority);
+        }
+    }
+
+    /** As docs/operating/security.md says. The admin keeps running. */
+    private static void changeAuthority(Cluster cluster, Path files, X509Bundle old) throws Exception {
+        X509Bundle next = new CertificateBuilder()
+                .subject("CN=New CA")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        X509Bundle node = new CertificateBuilder()
+                .subject("CN=node")
+                .addSanIpAddress(InetAddress.getByName("127.0.0.1"))
+                .buildIssuedBy(next);
+        Files.writeString(files.resolve("ca.pem"), old.getCertificatePEM() + next.getCertificatePEM());
+        awaitReload(cluster, "trusted CAs: 'CN=Cluster CA', 'CN=New CA'");
+        Files.writeString(files.resolve("node.pem"), node.getCertificatePEM());
+        Files.writeString(files.resolve("node.key"), node.getPrivateKeyPEM());
+        awaitReload(cluster, "from 'CN=New CA'");
+        Files.writeString(files.resolve("ca.pem"), next.getCertificatePEM());
+        awaitReload(cluster, "trusted CAs: 'CN=New CA'");
+        for (int each : new int[] {1, 2}) {
+            cluster.kill(each);
+            assertThat(cluster.ctl(3 - each, "cluster_status").out())
+                    .contains("Unreachable inter-node ports", "(Raft)", "connection refused");
+            cluster.restart(each);
+            cluster.awaitUsable(3 - each);
+            cluster.awaitInSync("ha.q", 1);
+        }
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(cluster.ctl(1, "cluster_status").out())
+                        .contains("Members")
+                        .doesNotContain("Unreachable"));
+    }
+
+    private static void awaitReload(Cluster cluster, String words) {
+        for (String log : List.of("rabbit1.log", "rabbit2.log")) {
+            Awaitility.await()
+                    .untilAsserted(() ->
+                            assertThat(cluster.folder().resolve(log)).content().contains(words));
         }
     }
 }

@@ -91,7 +91,8 @@ public final class MetadataFolder {
         if (settings.state().stage() == MemberState.Stage.FOREIGN) {
             throw new IOException(
                     "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
-                            + " node with the secret or cookie that it had before, or with an empty data directory");
+                            + " node with the secret or cookie that it had before, or with an empty data directory."
+                            + " To replace the secret on all nodes, set LEVERET_SECRET_CHANGED=true");
         }
     }
 }

@@ -1,14 +1,13 @@
 package io.leveret.node.cluster.raft;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.jspecify.annotations.Nullable;
 
@@ -36,18 +35,13 @@ public record MetadataSettings(
         Duration pauseAfter,
         Duration proposalDeadline,
         long snapshotEntries,
-        @Nullable Tls tls) {
+        @Nullable TlsMaterial tls) {
     private static final Duration ELECTION_MIN = Duration.ofSeconds(1);
     private static final Duration PROPOSAL_DEADLINE = Duration.ofSeconds(15);
     private static final long SNAPSHOT_ENTRIES = 20_000;
 
     /** A node with a vote and its address. The host name is resolved for each connection. */
     public record Voter(NodeName node, String host, int port) {}
-
-    /**
-     * Both ends of a connection present a certificate of these authorities. The managers may return new keys over time.
-     */
-    public record Tls(X509ExtendedKeyManager keys, X509ExtendedTrustManager authorities) {}
 
     public MetadataSettings {
         if (voters.stream().filter(each -> each.node().equals(node)).count() != 1) {

@@ -4,6 +4,7 @@ import io.leveret.node.cluster.raft.MemberState.Stage;
 import io.leveret.node.cluster.raft.MetadataSettings.Voter;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.ListenException;
+import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -20,7 +21,6 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.SetConfigurationRequestProto;
@@ -120,10 +120,12 @@ final class RaftLink implements RaftCalls, AutoCloseable {
                 },
                 () -> RaftFsyncs.renamed(server, groupId),
                 this::receiving);
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, services) -> server.intercept(guard));
-        MetadataSettings.Tls tls = settings.tls();
+        TlsMaterial tls = settings.tls();
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (server, services) -> (tls == null ? server : server.sslContext(RaftTls.server(tls))).intercept(guard));
         if (tls != null) {
-            GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.authorities(), true));
+            GrpcConfigKeys.TLS.setConf(parameters, RaftTls.clients(tls));
         }
         return parameters;
     }

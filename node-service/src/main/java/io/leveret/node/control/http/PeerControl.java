@@ -44,8 +44,8 @@ public final class PeerControl {
         this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill, isTlsRequired);
     }
 
-    /** The answer of another node. */
-    public record PeerAnswer(int status, byte[] body) {}
+    /** The answer of another node. @param isTls whether it came over TLS */
+    public record PeerAnswer(int status, byte[] body, boolean isTls) {}
 
     /** @param path the encoded path after {@code /control}, with its query */
     public CompletionStage<PeerAnswer> ask(ClusterImage image, NodeName node, String method, String path, byte[] body) {
@@ -67,7 +67,10 @@ public final class PeerControl {
                         ControlRequest.of(address, method, "/control" + path, body, timeout)
                                 .withHeaders(FROM_NODE),
                         transport)
-                .thenApply(response -> new PeerAnswer(response.status(), response.body()))
+                .thenApply(response -> new PeerAnswer(
+                        response.status(),
+                        response.body(),
+                        "https".equals(response.uri().getScheme())))
                 .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(named(target, Causes.unwrap(thrown))));
     }
 

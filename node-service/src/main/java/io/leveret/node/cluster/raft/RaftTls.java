@@ -1,0 +1,43 @@
+package io.leveret.node.cluster.raft;
+
+import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.tls.TlsProtocols;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolNames;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+
+/** Mutual TLS for Raft. Each new connection uses the certificates that were loaded last. */
+final class RaftTls {
+    private RaftTls() {}
+
+    /** Ratis builds its clients itself. They ask these managers in each handshake. */
+    static GrpcTlsConfig clients(TlsMaterial tls) {
+        return new GrpcTlsConfig(tls.keys(), tls.authorities(), true);
+    }
+
+    /** Replaces the context of Ratis, which would ask for certificates of the CAs that it saw at its start. */
+    static SslContext server(TlsMaterial tls) {
+        SSLEngine sample = tls.context().createSSLEngine();
+        sample.setUseClientMode(false);
+        TlsProtocols.restrict(sample);
+        return new JdkSslContext(
+                tls.context(),
+                false,
+                List.of(sample.getEnabledCipherSuites()),
+                IdentityCipherSuiteFilter.INSTANCE,
+                new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        ApplicationProtocolNames.HTTP_2),
+                ClientAuth.REQUIRE,
+                sample.getEnabledProtocols(),
+                false);
+    }
+}

@@ -1,0 +1,74 @@
+package io.leveret.node.control.ports;
+
+import io.leveret.model.Causes;
+import io.leveret.node.runtime.BlockingThread;
+import io.leveret.node.tls.TrialHandshake;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of one new connection to a port, which is closed again before anything is sent.
+ *
+ * @param reason empty unless the kind is {@code FAILED}
+ */
+record PortProbe(Kind kind, String reason) {
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    static final PortProbe TIMED_OUT = failed("connection timed out");
+
+    enum Kind {
+        OPEN,
+        REFUSED,
+        /** The port accepts connections, and answers a TLS handshake without a certificate. */
+        NO_TLS,
+        FAILED
+    }
+
+    private static PortProbe failed(String reason) {
+        return new PortProbe(Kind.FAILED, reason);
+    }
+
+    /**
+     * Connects on a thread of its own, so that a silent port delays no other.
+     *
+     * @param handshake null for a port without TLS
+     */
+    static CompletableFuture<PortProbe> start(String host, int port, @Nullable TrialHandshake handshake) {
+        CompletableFuture<PortProbe> result = new CompletableFuture<>();
+        try (BlockingThread thread = new BlockingThread("port-probe", result::completeExceptionally)) {
+            thread.execute(() -> result.complete(connect(new InetSocketAddress(host, port), handshake)));
+        }
+        return result;
+    }
+
+    private static PortProbe connect(InetSocketAddress address, @Nullable TrialHandshake handshake) {
+        if (address.isUnresolved()) {
+            return failed("cannot resolve the host name");
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(address, TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            return handshake == null ? new PortProbe(Kind.OPEN, "") : shake(socket, handshake);
+        } catch (SocketTimeoutException e) {
+            return TIMED_OUT;
+        } catch (IOException e) {
+            String reason = Causes.describe(e).toLowerCase(Locale.ROOT);
+            return reason.startsWith("connection refused") ? new PortProbe(Kind.REFUSED, "") : failed(reason);
+        }
+    }
+
+    private static PortProbe shake(Socket socket, TrialHandshake handshake) {
+        try {
+            return handshake.run(socket).map(PortProbe::failed).orElse(new PortProbe(Kind.OPEN, ""));
+        } catch (SocketTimeoutException e) {
+            return failed("the TLS handshake timed out");
+        } catch (IOException e) {
+            return new PortProbe(Kind.NO_TLS, "");
+        }
+    }
+}
