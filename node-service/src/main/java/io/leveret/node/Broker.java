@@ -343,6 +343,7 @@ final class Broker implements MemberCommands.OpenBroker {
             throw new IOException("LEVERET_ROLE: " + config.nodeName() + " holds queues, so it cannot become a witness."
                     + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
         }
+        setAside.deleteLeftovers();
         replicas.deliveredAtStop().takeFrom(data.path());
         boolean isReturning = settings.metadata(data.path()).state().isReturning();
         forceBoots.bringUp(

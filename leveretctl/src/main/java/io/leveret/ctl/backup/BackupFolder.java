@@ -79,7 +79,13 @@ public final class BackupFolder {
         createFolders(folder.toAbsolutePath());
         try (Stream<Path> files = Files.list(folder)) {
             if (files.findAny().isPresent()) {
-                throw CtlFailure.error(CtlFailure.DATA, folder + " is not empty. Use a new directory for each backup.");
+                boolean isUnfinished =
+                        Files.exists(folder.resolve(DEFINITIONS)) && Files.notExists(folder.resolve(SUMS));
+                throw CtlFailure.error(
+                        CtlFailure.DATA,
+                        folder + " is not empty"
+                                + (isUnfinished ? ": it has an unfinished backup, which cannot be restored" : "")
+                                + ". Use a new directory for each backup.");
             }
         }
     }
@@ -107,6 +113,12 @@ public final class BackupFolder {
             throw e.getCause();
         }
         sums.put(name, HexFormat.of().formatHex(digest.digest()));
+    }
+
+    /** Takes a file out of the backup again. */
+    public void remove(String name) throws IOException {
+        Files.delete(folder.resolve(name));
+        sums.remove(name);
     }
 
     /** Makes the backup complete and durable. */

@@ -17,6 +17,7 @@ public final class MessagePages implements Iterator<JsonNode> {
     private JsonNode cursor = Texts.NODES.objectNode();
     private JsonNode page = Texts.NODES.arrayNode();
     private long count;
+    private boolean isGone;
 
     /** @param advice what an operator should do after a failure */
     public MessagePages(Call call, String vhost, String name, String advice) {
@@ -26,7 +27,7 @@ public final class MessagePages implements Iterator<JsonNode> {
 
     @Override
     public boolean hasNext() {
-        while (page.isEmpty() && cursor.isObject()) {
+        while (page.isEmpty() && cursor.isObject() && !isGone) {
             JsonNode answer = read(0);
             if (!answer.path("messages").path(0).has("part") || join(answer)) {
                 page = answer.path("messages");
@@ -70,6 +71,7 @@ public final class MessagePages implements Iterator<JsonNode> {
     private JsonNode read(long offset) {
         Answer answer = queue.ask("read?offset=" + offset, cursor);
         if (answer.status() == BackupQueue.GONE) {
+            isGone = true;
             return Texts.NODES.objectNode();
         }
         String fault = BackupQueue.fault(answer, "messages");
@@ -89,6 +91,11 @@ public final class MessagePages implements Iterator<JsonNode> {
         count += taken.size();
         queue.passed(count);
         return taken;
+    }
+
+    /** Whether the pages have ended because the queue was deleted. */
+    public boolean isGone() {
+        return isGone;
     }
 
     /** How many messages were read. */

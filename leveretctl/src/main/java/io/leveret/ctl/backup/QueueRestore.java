@@ -23,12 +23,15 @@ final class QueueRestore {
     private final BackupQueue queue;
     private final SavedQueue saved;
     private final long restore;
+    private final boolean isTemporary;
     private long restored;
     private long held;
     private String fault = "";
     private boolean isGone;
 
-    QueueRestore(Call call, SavedQueue saved, long restore) {
+    /** @param isTemporary whether the queue is deleted by a rule of its own */
+    QueueRestore(Call call, SavedQueue saved, long restore, boolean isTemporary) {
+        this.isTemporary = isTemporary;
         this.queue = new BackupQueue(call, saved.vhost(), saved.name());
         this.saved = saved;
         this.restore = restore;
@@ -52,15 +55,25 @@ final class QueueRestore {
         }
     }
 
-    /** Asks again, because a restart may have taken a queue that is not durable. */
-    void check() {
-        if (isComplete()) {
-            send(1, List.of());
-        }
+    SavedQueue saved() {
+        return saved;
+    }
+
+    boolean isGone() {
+        return isGone;
+    }
+
+    boolean isTemporary() {
+        return isTemporary;
+    }
+
+    /** Whether the queue's own rule would not let it keep the messages anyway. */
+    boolean hasEnded() {
+        return isGone && isTemporary;
     }
 
     boolean isComplete() {
-        return fault.isEmpty() && restored == saved.messages();
+        return hasEnded() || (fault.isEmpty() && restored == saved.messages());
     }
 
     /** @return whether the queue has all messages up to the end of this page */
@@ -104,7 +117,9 @@ final class QueueRestore {
 
     /** One line for people. */
     String report() {
-        if (!isComplete()) {
+        if (hasEnded()) {
+            return "Left out " + queue + ": it expired or was auto-deleted each time before it was filled";
+        } else if (!isComplete()) {
             return "Restored only " + restored + " of " + saved.messages() + " messages of " + queue + ": "
                     + whyIncomplete();
         }

@@ -1,6 +1,7 @@
 package io.leveret.ctl.backup;
 
 import io.leveret.ctl.backup.BackupFolder.Manifest;
+import io.leveret.ctl.backup.BackupFolder.SavedQueue;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
 import io.leveret.ctl.command.Call;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,6 +23,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Restore {
     /** A plain import would skip server-named queues. */
     private static final String IMPORT = "/definitions?restore=true";
+
+    private static final int DECLARATIONS_MAX = 3;
 
     private final Call call;
     private final BackupFolder folder;
@@ -40,25 +44,71 @@ public final class Restore {
         long id = earlier.path("id").asLong(new SecureRandom().nextLong(1L << 53));
         // Release 0.3.0 noted how many queues it had finished, and no id.
         int finished = earlier.path("queues").asInt(0);
+        JsonNode definitions = folder.read(BackupFolder.DEFINITIONS);
+        Set<List<String>> temporary = temporaryQueues(definitions);
         List<QueueRestore> queues = manifest.queues().stream()
                 .skip(finished)
-                .map(each -> new QueueRestore(call, each, id))
+                .map(each -> new QueueRestore(call, each, id, temporary.contains(nameOf(each))))
                 .toList();
         if (!earlier.has("id")) {
             queues.forEach(Restore::requireEmpty);
         }
-        JsonNode definitions = folder.read(BackupFolder.DEFINITIONS);
         ControlClient.accepted(call.client().ask("POST", IMPORT, withoutBridges(definitions)));
         note(id, finished, false);
         for (QueueRestore queue : queues) {
-            queue.fill(folder);
-            call.say(queue.report());
+            fill(queue, definitions);
+            if (queue.hasEnded()) {
+                call.warn(queue.report());
+            } else {
+                call.say(queue.report());
+            }
         }
-        queues.forEach(QueueRestore::check);
+        // A restart may have taken a queue that is not durable. A temporary one may end once it has had its messages.
+        for (QueueRestore queue : queues) {
+            if (queue.isComplete() && !queue.isTemporary()) {
+                fill(queue, definitions);
+            }
+        }
         requireComplete(queues);
         ControlClient.accepted(call.client().ask("POST", IMPORT, definitions));
         note(id, finished, true);
         call.tell("The restore is complete: " + manifest.content() + ".", report("ok", queues));
+    }
+
+    /** Declares the queue again if it is gone. One with a TTL may expire while those before it are filled. */
+    private void fill(QueueRestore queue, JsonNode definitions) throws IOException {
+        queue.fill(folder);
+        for (int i = 0; i < DECLARATIONS_MAX && queue.isGone(); i++) {
+            ControlClient.accepted(call.client().ask("POST", IMPORT, withOnly(queue.saved(), definitions)));
+            queue.fill(folder);
+        }
+    }
+
+    private static Set<List<String>> temporaryQueues(JsonNode definitions) {
+        return definitions.path("queues").values().stream()
+                .filter(each -> each.path("auto_delete").asBoolean(false)
+                        || each.path("arguments").has("x-expires"))
+                .map(each -> nameOf(each, "name"))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> nameOf(SavedQueue queue) {
+        return List.of(queue.vhost(), queue.name());
+    }
+
+    private static List<String> nameOf(JsonNode object, String member) {
+        return List.of(object.path("vhost").asString(""), object.path(member).asString(""));
+    }
+
+    /** The definitions without bridges, and without the other queues and their bindings. */
+    private static JsonNode withOnly(SavedQueue queue, JsonNode definitions) {
+        ObjectNode rest = withoutBridges(definitions);
+        Map.of("queues", "name", "bindings", "destination")
+                .forEach((list, member) -> rest.putArray(list)
+                        .addAll(definitions.path(list).values().stream()
+                                .filter(each -> nameOf(each, member).equals(nameOf(queue)))
+                                .toList()));
+        return rest;
     }
 
     private JsonNode earlierRun() {
@@ -117,8 +167,8 @@ public final class Restore {
     }
 
     /** Shovels and federation come last. They would put new messages between the restored ones. */
-    private static JsonNode withoutBridges(JsonNode definitions) {
-        ObjectNode rest = (ObjectNode) definitions.deepCopy();
+    private static ObjectNode withoutBridges(JsonNode definitions) {
+        ObjectNode rest = Texts.NODES.objectNode().setAll((ObjectNode) definitions);
         rest.putArray("parameters")
                 .addAll(definitions.path("parameters").values().stream()
                         .filter(each -> !each.path("component").asString("").matches("shovel|federation-.*"))

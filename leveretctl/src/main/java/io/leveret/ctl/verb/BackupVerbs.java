@@ -96,6 +96,11 @@ final class BackupVerbs {
             if (!call.has("no-messages") && vhosts.test(vhost) && names.test(name) && pages.hasNext()) {
                 String file = "queue-" + (saved.size() + 1) + ".jsonl";
                 folder.write(file, pages);
+                if (pages.isGone()) {
+                    folder.remove(file);
+                    call.say("Left out the messages of " + pages + ", which was deleted meanwhile");
+                    continue;
+                }
                 saved.add(new SavedQueue(vhost, name, file, pages.count()));
                 delayed += delayQueues.contains(queue) ? 1 : 0;
                 call.say("Saved " + pages.count() + " messages of " + pages);

@@ -121,9 +121,24 @@ final class SetAsideVerbs {
 
     private static void discard(Call call) {
         for (JsonNode each : chosen(call)) {
-            ControlClient.accepted(call.client().ask("DELETE", LIST + PercentEncoding.path(id(each)), null));
-            call.say("Deleted " + describe(each));
+            ControlClient.Answer answer = call.client().ask("DELETE", LIST + PercentEncoding.path(id(each)), null);
+            if (isGone(call, each, answer)) {
+                warnGone(call, each);
+            } else {
+                ControlClient.accepted(answer);
+                call.say("Deleted " + describe(each));
+            }
         }
+    }
+
+    /** The list decides, because a missing vhost has the same status. */
+    private static boolean isGone(Call call, JsonNode entry, ControlClient.Answer answer) {
+        return answer.isMissing()
+                && call.client().get(LIST).values().stream().noneMatch(each -> id(each).equals(id(entry)));
+    }
+
+    private static void warnGone(Call call, JsonNode entry) {
+        call.warn("skipped " + describe(entry) + ": restored or discarded meanwhile");
     }
 
     private static void restore(Call call) {
@@ -136,6 +151,8 @@ final class SetAsideVerbs {
             seconds = isFinal(last) ? seconds : Math.min(seconds, AWAIT_AGAIN_SECONDS);
             if (last.isOk()) {
                 call.say("Restored " + describe(each) + (call.has("queue") ? " to " + queue(last.body()) : ""));
+            } else if (isGone(call, each, last)) {
+                warnGone(call, each);
             } else {
                 failures.add("Cannot restore " + describe(each) + ": " + last.reason());
             }

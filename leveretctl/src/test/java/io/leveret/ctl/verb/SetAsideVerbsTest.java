@@ -112,4 +112,22 @@ class SetAsideVerbsTest extends CtlTest {
         answers.remove(LIST);
         assertThat(run("list_set_aside").err()).contains("earlier release");
     }
+
+    @Test
+    void messagesThatAnotherCommandTakesMeanwhileFailNeitherCommand() {
+        answers.put("DELETE /node/process/set-aside/b2", "204");
+        answers.put(RESTORE_UNKNOWN, "200 {\"done\":true}");
+        for (String command : List.of("discard_set_aside", "restore_set_aside")) {
+            prepare();
+            afterRequest = () -> {};
+            assertThat(run(command, "--all").status())
+                    .as("a 404 for a listed id")
+                    .isNotZero();
+            afterRequest = () -> answers.put(LIST, "200 [" + UNKNOWN + "]");
+            Run run = run(command, "--all");
+            assertThat(run.status()).isZero();
+            assertThat(run.err()).contains("skipped 200 messages of queue 'orders'");
+            assertThat(run.out()).contains("(id b2)").doesNotContain("orders");
+        }
+    }
 }

@@ -115,7 +115,7 @@ class UpkeepVerbsTest extends CtlTest {
         answers.put(READ, "400 {\"reason\":\"its leader changed\"}");
         assertThat(run("backup", folder.toString()).err()).contains("queue 'q' in vhost '/': its leader changed");
         assertThat(restore().err()).contains("it was not finished");
-        assertThat(run("backup", folder.toString()).err()).contains("is not empty");
+        assertThat(run("backup", folder.toString()).err()).contains("is not empty: it has an unfinished backup");
     }
 
     @Test
@@ -154,5 +154,52 @@ class UpkeepVerbsTest extends CtlTest {
         answers.put("PUT /node/maintenance?sync=true", "204");
         answers.put("GET /node/maintenance?sync=true", "200 {}");
         assertThat(run("drain", "--sync", "--timeout", "2").status()).isZero();
+    }
+
+    @Test
+    void aQueueThatIsDeletedWhileItIsReadLeavesNoFile() throws IOException {
+        answers.put(READ, "200 {\"messages\":[{\"key\":\"k\"}],\"next\":{\"after\":1}}");
+        afterRequest = () -> {
+            if (requests.get(requests.size() - 1).startsWith(READ)) {
+                answers.put(READ, "410");
+            }
+        };
+        assertThat(run("backup", folder.toString()).out())
+                .contains("Left out the messages of queue 'q'", "is complete");
+        assertThat(new BackupFolder(folder).verify().queues()).isEmpty();
+        assertThat(folder.resolve("queue-1.jsonl")).doesNotExist();
+    }
+
+    @Test
+    void aQueueThatIsGoneIsDeclaredAgain() throws IOException {
+        backup();
+        answers.put(WRITE, "410");
+        afterRequest = () -> {
+            if (requests.stream()
+                            .filter(each -> each.startsWith("POST /definitions"))
+                            .count()
+                    == 2) {
+                answers.put(WRITE, "200 {\"restored\":1,\"held\":1}");
+            }
+        };
+        assertThat(restore().out()).contains("Restored 1 messages", "The restore is complete");
+    }
+
+    @Test
+    void aQueueThatStaysGoneFailsTheRestore() throws IOException {
+        backup();
+        answers.put(WRITE, "410");
+        assertThat(restore().err()).contains("Restored only 0 of 1");
+    }
+
+    @Test
+    void aQueueThatKeepsExpiringIsLeftOutWithAWarning() throws IOException {
+        answers.put("GET /definitions", """
+                200 {"queues":[{"vhost":"/","name":"q","arguments":{"x-expires":1}}]}""");
+        backup();
+        answers.put(WRITE, "410");
+        Run run = restore();
+        assertThat(run.status()).isZero();
+        assertThat(run.err()).contains("Left out queue 'q'");
     }
 }

@@ -13,6 +13,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ public final class SetAside {
     private static final String MESSAGES = "messages";
 
     private static final String INCOMPLETE = ".tmp";
+    private static final String DISCARDED = ".discarded" + INCOMPLETE;
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 1 << 20;
 
@@ -55,6 +59,9 @@ public final class SetAside {
 
     private final BlockingThread reader =
             new BlockingThread("set-aside", fault -> LOG.error("cannot list the set-aside messages", fault));
+    /** Writers share this, and {@link #deleteLeftovers} takes it alone. */
+    private final ReadWriteLock writing = new ReentrantReadWriteLock();
+
     private final AtomicBoolean isGlancing = new AtomicBoolean();
     private volatile @Nullable List<SetAsideQueue> glanced;
 
@@ -92,6 +99,7 @@ public final class SetAside {
             return earlier.get();
         }
         Path draft = folder.resolve(id + INCOMPLETE);
+        writing.readLock().lock();
         try {
             FileTree.createFolders(draft);
             SetAsideQueue added = write(draft, id, queue, reason, source);
@@ -100,11 +108,40 @@ public final class SetAside {
             LOG.warn("{} are set aside: {}. Use restore_set_aside or discard_set_aside", added, reason);
             return added;
         } catch (IOException e) {
-            FileTree.delete(draft);
             throw new IOException(
                     "cannot set messages aside in " + folder + ", so this node keeps its data unchanged: "
                             + Causes.describe(e),
                     e);
+        } finally {
+            deleteLeftover(draft);
+            writing.readLock().unlock();
+        }
+    }
+
+    /**
+     * Deletes what a killed process has left: unfinished copies, whose messages are still where they came from, and the rest of
+     * what an operator has restored or discarded. Only for the process that owns the data directory.
+     */
+    public synchronized void deleteLeftovers() {
+        if (!writing.writeLock().tryLock()) {
+            return;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, "*" + INCOMPLETE)) {
+            entries.forEach(SetAside::deleteLeftover);
+        } catch (NoSuchFileException e) {
+            LOG.debug("nothing was ever set aside");
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("{}", Causes.cannotRead(folder, e));
+        } finally {
+            writing.writeLock().unlock();
+        }
+    }
+
+    private static void deleteLeftover(Path leftover) {
+        try {
+            FileTree.delete(leftover);
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}, which is no longer needed: {}", leftover, Causes.describe(e));
         }
     }
 
@@ -247,9 +284,12 @@ public final class SetAside {
         return folder.resolve(id).resolve(MESSAGES);
     }
 
-    /** Deletes the messages. It renames first, so that no listing finds a part of them. */
+    /** Deletes the messages, if they are still there. It renames first, so that no listing finds a part of them. */
     public synchronized void delete(SetAsideQueue queue) throws IOException {
-        Path discarded = folder.resolve(queue.id() + INCOMPLETE);
+        if (!FileTree.exists(folder.resolve(queue.id()))) {
+            return;
+        }
+        Path discarded = folder.resolve(queue.id() + DISCARDED);
         FileTree.delete(discarded);
         Files.move(folder.resolve(queue.id()), discarded, StandardCopyOption.ATOMIC_MOVE);
         described.remove(queue.id());

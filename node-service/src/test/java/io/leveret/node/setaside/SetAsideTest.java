@@ -90,4 +90,35 @@ class SetAsideTest {
             assertThat(folder.glance()).hasSize(1).isEqualTo(known);
         }
     }
+
+    @Test
+    void whatAKillHasLeftIsDeletedAndNothingElse() throws IOException {
+        for (String each : List.of("b2.tmp/messages", "c3.discarded.tmp/queue", "definitions-1.json.tmp")) {
+            Path left = data.resolve("set-aside").resolve(each);
+            Files.createDirectories(left.getParent());
+            Files.writeString(left, "a part");
+        }
+        folder.addFile("definitions-2.json", new byte[1]);
+        folder.deleteLeftovers();
+        assertThat(data.resolve("set-aside").toFile().list()).containsExactlyInAnyOrder("a1", "definitions-2.json");
+    }
+
+    @Test
+    void aCopyInProgressIsNoLeftoverAndAFailedOneLeavesNone() {
+        assertThatThrownBy(() -> folder.add("b2", null, "a test", () -> {
+                    folder.deleteLeftovers();
+                    assertThat(data.resolve("set-aside/b2.tmp")).exists();
+                    throw new IllegalStateException("the source has failed");
+                }))
+                .hasMessage("the source has failed");
+        assertThat(data.resolve("set-aside").toFile().list()).containsExactly("a1");
+    }
+
+    @Test
+    void twoCommandsMayDeleteTheSameMessages() throws IOException {
+        SetAsideQueue queue = folder.list().get(0);
+        folder.delete(queue);
+        folder.delete(queue);
+        assertThat(data.resolve("set-aside")).isEmptyDirectory();
+    }
 }

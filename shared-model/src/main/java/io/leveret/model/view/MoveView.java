@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * How far a move of messages has come.
  *
  * @param node the node that does the work
- * @param reason why the move waits or has failed
+ * @param reason why the move waits, has failed, or has ended early
  * @param total how many messages were to be moved at the start
  * @param moved how many have left the queue
  * @param destinations how many each queue has got

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.GetResponse;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Cluster.Output;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -140,5 +146,56 @@ class BackupIT {
                 assertThat(got.getProps().getDeliveryMode()).isEqualTo(i == 0 ? 2 : 1);
             }
         }
+    }
+
+    @Test
+    void subscribersThatLeaveFailNoBackup() throws Exception {
+        Path backup = folder.resolve("temporary");
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.basicQos(1);
+            List<String> queues = List.of("sub1", "sub2", "sub3");
+            for (String each : queues) {
+                channel.queueDeclare(each, true, false, true, Map.of("x-queue-mode", "lazy"));
+                channel.basicConsume(each, false, each, new DefaultConsumer(channel));
+                for (int i = 0; i < 5_000; i++) {
+                    channel.basicPublish("", each, properties(1), new byte[1]);
+                }
+            }
+            channel.waitForConfirmsOrDie();
+            FutureTask<String> job =
+                    new FutureTask<>(() -> ctl("backup", backup.toString(), "--queue-pattern", "^sub"));
+            new Thread(job).start();
+            for (String each : queues) {
+                Awaitility.await()
+                        .pollInterval(Duration.ofMillis(5))
+                        .ignoreExceptions()
+                        .until(() -> job.isDone() || hasMessagesOf(backup, each));
+                channel.basicCancel(each);
+            }
+            assertThat(job.get()).contains("The backup is complete");
+        }
+        assertThat(ctl("restore", backup.toString(), "--verify-only")).contains("is intact");
+    }
+
+    private static boolean hasMessagesOf(Path backup, String queue) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(backup, "queue-*")) {
+            for (Path each : files) {
+                if (Files.readString(each).contains(queue)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void aStartDeletesWhatAKilledCommandHasLeftAmongTheSetAsideMessages() throws Exception {
+        cluster.kill(1);
+        Path left = Files.createDirectories(cluster.data(1).resolve("set-aside/a1.tmp"));
+        Files.writeString(left.resolve("messages"), "a part");
+        cluster.restart(1);
+        assertThat(left).doesNotExist();
     }
 }

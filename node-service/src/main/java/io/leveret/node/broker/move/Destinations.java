@@ -117,6 +117,11 @@ final class Destinations {
         return vhost.current(new Routed(way.message, way.queues)).queues().equals(way.queues);
     }
 
+    /** Also true if another queue has its name now. */
+    boolean isDeleted(QueueHandle queue) {
+        return !queue.equals(vhost.findQueue(queue.name().value(), NOBODY));
+    }
+
     QueueSettings settings(QueueName name) {
         DefinitionsImage image = definitions.image();
         QueueDefinition queue = image.queue(name);

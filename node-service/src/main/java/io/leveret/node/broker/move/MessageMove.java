@@ -35,11 +35,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MessageMove {
     private static final Logger LOG = LoggerFactory.getLogger(MessageMove.class);
+    private static final String SOURCE_DELETED = "the queue was deleted with its remaining messages";
     private static final long ALARM_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final String NO_MEMORY = "other moves, restores and replication links hold all memory for such jobs";
 
     private final QueueHandle source;
+    private final Destinations destinations;
     private final Sender sender;
     private final Confirms confirms;
     private final MessagePool.Share memory;
@@ -59,6 +61,7 @@ final class MessageMove {
             MoveCounters tally,
             Supplier<@Nullable String> refusal) {
         this.source = source;
+        this.destinations = destinations;
         this.sender = new Sender(destinations, confirms);
         this.confirms = confirms;
         this.memory = memory;
@@ -106,6 +109,8 @@ final class MessageMove {
             end(MoveView.DONE, null);
         } else if (isCancelled) {
             end(MoveView.CANCELLED, null);
+        } else if (destinations.isDeleted(source)) {
+            end(MoveView.DONE, SOURCE_DELETED);
         } else if (refused != null) {
             end(MoveView.FAILED, refused);
         } else if (blocked != null) {
@@ -123,7 +128,7 @@ final class MessageMove {
         if (isCancelled || taker.isLeaderGone()) {
             next();
         } else if (round.isEmpty()) {
-            end(MoveView.DONE, null);
+            end(MoveView.DONE, destinations.isDeleted(source) ? SOURCE_DELETED : null);
         } else {
             after(sender.send(round), this::sent);
         }
@@ -145,7 +150,7 @@ final class MessageMove {
             }
         }
         after(confirms.settle(source, taker.ack(confirmed)), isCommitted -> {
-            if (!isCommitted) {
+            if (!isCommitted && !destinations.isDeleted(source)) {
                 end(
                         MoveView.FAILED,
                         "the queue did not confirm that the last " + confirmed.size()
@@ -163,7 +168,9 @@ final class MessageMove {
         stage.thenAcceptAsync(step, executor)
                 .whenCompleteAsync(
                         (nothing, fault) -> {
-                            if (fault != null) {
+                            if (fault != null && destinations.isDeleted(source)) {
+                                end(MoveView.DONE, SOURCE_DELETED);
+                            } else if (fault != null) {
                                 Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
                                 if (!(cause instanceof QueueUnavailableException)) {
                                     LOG.error("moving messages from queue {} failed", source.name(), cause);

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueuePage(
         List<SavedMessage> messages, @Nullable Cursor next) {
+    public static final String LEADER_CHANGED = "its leader changed while it was read";
+
     private static final int MESSAGES_MAX = 256;
     /** A page ends before it has more, unless its only message is larger. */
     private static final int BYTES_MAX = 1 << 20;
@@ -103,6 +105,6 @@ public record QueuePage(
     }
 
     private static QueueUnavailableException leaderChanged() {
-        return new QueueUnavailableException("its leader changed while it was read");
+        return new QueueUnavailableException(LEADER_CHANGED);
     }
 }

@@ -1,11 +1,13 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.Causes;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.SavedMessage;
@@ -25,6 +27,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.scope.ControlScope;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -35,6 +38,8 @@ public final class BackupResource {
     /** For callers that know no parts. They restore a message in one request, which takes 64 MiB of Base64. */
     private static final int WHOLE_BYTES_MAX = 32 << 20;
 
+    private static final int GONE = 410;
+
     private final Resources resources;
     private final PartialBody partial = new PartialBody();
 
@@ -43,8 +48,8 @@ public final class BackupResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "backup/{vhost}/{queue}/read", this::read)
-                .add("POST", "backup/{vhost}/{queue}/restore", this::restore)
+        routes.add("POST", "backup/{vhost}/{queue}/read", request -> whileItExists(request, this::read))
+                .add("POST", "backup/{vhost}/{queue}/restore", request -> whileItExists(request, this::restore))
                 .add("POST", "backup/{vhost}/{queue}/write", this::write);
     }
 
@@ -63,9 +68,19 @@ public final class BackupResource {
         return queue;
     }
 
+    /** A queue that is deleted during a request fails it in many ways, which all mean that it is gone. */
+    private Answer whileItExists(ControlRequest request, BiFunction<ControlRequest, QueuePlacement, Answer> action) {
+        QueuePlacement queue = placement(request);
+        try {
+            return action.apply(request, queue);
+        } catch (ControlRefusal e) {
+            throw e.status() == GONE || placement(request).incarnation() != queue.incarnation() ? gone() : e;
+        }
+    }
+
     /** Not 404, which a node answers that does not know backups. */
     private static ControlRefusal gone() {
-        return new ControlRefusal(410, "gone", "the queue no longer exists");
+        return new ControlRefusal(GONE, "gone", "the queue no longer exists");
     }
 
     /** The answer of the queue's leader; null if that is this node. @param action the end of the path, with its query */
@@ -87,8 +102,7 @@ public final class BackupResource {
         return answer;
     }
 
-    private Answer read(ControlRequest request) {
-        QueuePlacement queue = placement(request);
+    private Answer read(ControlRequest request, QueuePlacement queue) {
         resources.require(Feature.QUEUE_BACKUP);
         String offset = request.query().get("offset");
         if (offset != null && !offset.matches("[0-9]{1,9}")) {
@@ -96,12 +110,15 @@ public final class BackupResource {
         }
         QueuePage.Cursor from =
                 request.json().isEmpty() ? QueuePage.Cursor.first(queue) : request.json(QueuePage.Cursor.class);
+        if (from.incarnation() != queue.incarnation()) {
+            throw gone();
+        }
         Answer theirs = forwarded(request, queue, offset == null ? "read" : "read?offset=" + offset, Json.bytes(from));
         if (theirs != null) {
             return theirs;
         }
         ControlScope scope = resources.scope();
-        QueuePage page = Await.result(scope.replicas().page(from));
+        QueuePage page = page(scope, queue, from);
         long bytes = page.messages().stream()
                 .mapToLong(each -> each.message().memoryBytes())
                 .sum();
@@ -115,6 +132,17 @@ public final class BackupResource {
                         .map(each -> shown(each.message(), isForDelays ? each.expiresAtMillis() : null, offset))
                         .toList(),
                 page.next()));
+    }
+
+    /** The leader of a queue that was just declared may not be open yet, and any leader can give the first page. */
+    private static QueuePage page(ControlScope scope, QueuePlacement queue, QueuePage.Cursor from) {
+        return Await.result(scope.replicas().page(from).exceptionally(fault -> {
+            Throwable cause = Causes.unwrap(fault);
+            boolean mayRecover = from.epoch() == queue.epoch() || from.after().equals(MessageId.ZERO);
+            throw QueuePage.LEADER_CHANGED.equals(cause.getMessage()) && mayRecover
+                    ? ControlRefusal.unavailable("its leader is changing")
+                    : new CompletionException(cause);
+        }));
     }
 
     private static BackupMessage shown(Message message, @Nullable Long due, @Nullable String offset) {
@@ -131,8 +159,7 @@ public final class BackupResource {
     /** See {@link RestorePage}. A part of a large message comes alone. */
     record Restore(long restore, long first, @Nullable List<BackupMessage> messages) {}
 
-    private Answer restore(ControlRequest request) {
-        QueuePlacement queue = placement(request);
+    private Answer restore(ControlRequest request, QueuePlacement queue) {
         Answer theirs = forwarded(request, queue, "restore", request.body());
         if (theirs != null) {
             return theirs;

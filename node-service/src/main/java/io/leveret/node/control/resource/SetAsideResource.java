@@ -122,8 +122,8 @@ public final class SetAsideResource {
         QueuePlacement queue = target(kept, step, request.author());
         SetAside.Cursor given = step.next();
         SetAside.Cursor from =
-                given != null ? given : onDisk(() -> folder().skip(kept, put(queue, kept, 1, List.of())));
-        SetAside.Page page = onDisk(() -> folder().read(kept, from));
+                given != null ? given : reading(request, () -> folder().skip(kept, put(queue, kept, 1, List.of())));
+        SetAside.Page page = reading(request, () -> folder().read(kept, from));
         // The count of a queue begins again when it is purged or deleted.
         boolean isTaken = put(queue, kept, from.messages() + 1, page.messages())
                 >= page.next().messages();
@@ -160,13 +160,21 @@ public final class SetAsideResource {
             if (former == null || !former.name().equals(name)) {
                 throw ControlRefusal.badRequest("queue " + name + " does not exist. Declare it first");
             }
-            Await.outcome(store.submit(new DefinitionChange.DeclareQueue(former, null), author));
+            try {
+                Await.outcome(store.submit(new DefinitionChange.DeclareQueue(former, null), author));
+            } catch (ControlRefusal e) {
+                // A client may have declared it meanwhile, with other arguments.
+                if (store.cluster().placement(name) == null) {
+                    throw e;
+                }
+            }
         }
-        QueuePlacement queue = store.cluster().placement(name);
+        ClusterImage now = store.cluster();
+        QueuePlacement queue = now.placement(name);
         if (queue == null || queue.leader() == null) {
             throw ControlRefusal.unavailable("queue " + name + " has no leader");
         }
-        QueueDefinition definition = store.image().queue(name);
+        QueueDefinition definition = now.definitions().queue(name);
         if (definition == null || !definition.isDurable() || definition.isExclusive()) {
             throw ControlRefusal.badRequest("queue " + name
                     + " is exclusive or not durable, so it could lose the messages. Name another with --queue");
@@ -213,6 +221,16 @@ public final class SetAsideResource {
     @FunctionalInterface
     private interface DiskWork<T> {
         T run() throws IOException;
+    }
+
+    /** Not found if another command has restored or discarded the messages during the work. */
+    private <T> T reading(ControlRequest request, DiskWork<T> work) {
+        try {
+            return onDisk(work);
+        } catch (ControlRefusal e) {
+            find(request);
+            throw e;
+        }
     }
 
     private static <T> T onDisk(DiskWork<T> work) {
