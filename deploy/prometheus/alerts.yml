@@ -146,6 +146,15 @@ groups:
           description: >-
             It is no usable copy yet. "leveretctl standby status --queues" shows how many messages are waiting.
 
+      - alert: LeveretCopySetAside
+        expr: leveret_standby_messages_set_aside > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has set aside {{ $value }} messages of vhost {{ $labels.vhost }} that the other cluster lacks"
+          description: >-
+            They may be the last copies. "leveretctl list_set_aside" on that node names their queues: see
+            docs/operating/active-passive.md.
+
       - alert: LeveretBridgeDown
         expr: leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0
         for: 5m

@@ -56,7 +56,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="LeveretBridgeDown",instance="a"}', value: 1}
           - {labels: '{alertname="LeveretBridgeBlocked",instance="c"}', value: 1}
-  - name: a replication link that is down, one that lags, and a copy that is not complete
+  - name: a replication link that is down, one that lags, a copy that is not complete, and one with messages set aside
     interval: 1m
     input_series:
       - {series: 'leveret_standby_link_down{job="mq",instance="a",vhost="down"}', values: 1x41}
@@ -65,6 +65,7 @@ tests:
       - {series: 'leveret_standby_lag_seconds{job="mq",instance="a",vhost="slow"}', values: 45x41}
       - {series: 'leveret_standby_complete{job="mq",instance="a",vhost="new"}', values: 0x41}
       - {series: 'leveret_standby_lag_seconds{job="mq",instance="a",vhost="good"}', values: 0.3x41}
+      - {series: 'leveret_standby_messages_set_aside{job="mq",instance="a",vhost="lost"}', values: 100x41}
     promql_expr_test:
       - expr: count by (alertname, vhost) (ALERTS{alertstate="firing"})
         eval_time: 40m
@@ -73,6 +74,7 @@ tests:
           - {labels: '{alertname="LeveretReplicationLag",vhost="down"}', value: 1}
           - {labels: '{alertname="LeveretReplicationLag",vhost="slow"}', value: 1}
           - {labels: '{alertname="LeveretCopyNotComplete",vhost="new"}', value: 1}
+          - {labels: '{alertname="LeveretCopySetAside",vhost="lost"}', value: 1}
   - name: a standby that waits, and another program that is down, are no faults
     interval: 1m
     input_series:

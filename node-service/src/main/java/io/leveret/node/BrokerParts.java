@@ -204,7 +204,7 @@ final class BrokerParts {
         SerialExecutor loop = base.loops().next();
         return new LinkServices(
                 base.store(),
-                new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop, checksums),
+                new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop, checksums)::ask,
                 base.setAside(),
                 () -> clients.connections().alarm(),
                 loop,

@@ -16,6 +16,7 @@ import io.leveret.model.view.StandbyView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,6 +26,7 @@ final class StandbyVerbs {
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
     private static final List<String> QUEUE_COLUMNS =
             List.of("vhost", "name", "messages", "messages_waiting", "lag_seconds", "reason");
+    private static final String SET_ASIDE = "messages_set_aside";
     private static final int SWITCHOVER_SECONDS = 120;
 
     private StandbyVerbs() {}
@@ -170,6 +172,7 @@ final class StandbyVerbs {
         if (hasFollowers) {
             StandbyFollowers.print(call, active);
         }
+        paired.forEach(each -> setAsideLine(each).ifPresent(call::say));
         active.stream()
                 .filter(each -> each.has("warning"))
                 .forEach(each -> call.warn(each.path("warning").asString()));
@@ -211,14 +214,14 @@ final class StandbyVerbs {
             ControlClient.accepted(call.client()
                     .ask("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", uris(call))));
             call.say("Switching over virtual host '" + vhost + "' ...");
-            awaitSwitchover(call, vhost);
-            call.say(
-                    "Virtual host '" + vhost
-                            + "' is active with all messages. The other cluster is passive, and has closed its clients' connections.");
+            JsonNode active = awaitSwitchover(call, vhost);
+            call.say("Virtual host '" + vhost + "' is active" + (active.has(SET_ASIDE) ? "" : " with all messages")
+                    + ". The other cluster is passive, and has closed its clients' connections.");
+            setAsideLine(active).ifPresent(call::print);
         }
     }
 
-    private static void awaitSwitchover(Call call, String vhost) {
+    private static JsonNode awaitSwitchover(Call call, String vhost) {
         JsonNode last = Await.result(
                 Await.seconds(call, SWITCHOVER_SECONDS),
                 () -> call.client().get(PercentEncoding.path("standby", vhost)),
@@ -238,7 +241,22 @@ final class StandbyVerbs {
                                             + link.path("switchover").asString()
                                     : "was interrupted")
                             + ". Check 'standby status' on both clusters");
+        } else if (last.has("promoted")) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "virtual host '" + vhost
+                            + "' was promoted before the switchover had finished, so messages may be missing. Check 'standby status' on both clusters");
         }
+        return last;
+    }
+
+    private static Optional<String> setAsideLine(JsonNode vhost) {
+        return vhost.has(SET_ASIDE)
+                ? Optional.of(
+                        "Virtual host '" + vhost.path("vhost").asString() + "' has "
+                                + vhost.path(SET_ASIDE).asLong()
+                                + " set-aside messages, which the other cluster did not have. 'cluster_status' names their nodes and ids for restore_set_aside.")
+                : Optional.empty();
     }
 
     private static void promote(Call call) {
@@ -261,6 +279,7 @@ final class StandbyVerbs {
             } else {
                 call.say(promoted(vhost, (lag.asLong(0) + 999) / 1000));
             }
+            setAsideLine(before).ifPresent(call::print);
         }
         for (JsonNode link : former) {
             String vhost = link.path("vhost").asString();

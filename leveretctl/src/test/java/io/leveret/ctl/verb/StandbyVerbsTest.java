@@ -20,6 +20,24 @@ class StandbyVerbsTest extends CtlTest {
                 + "','compared':7,'different':0,'missing':0,'extra':0,'skipped':1}";
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "source, 0, is active with all messages",
+        "messages_set_aside, 0, has 1 set-aside messages",
+        "promoted, 69, was promoted before the switchover had finished"
+    })
+    void aSwitchoverClaimsAllMessagesOnlyIfItHasThem(String field, int status, String line) {
+        answer("GET /standby", "[{'vhost':'/','role':'passive','link':{}}]");
+        answer("POST /standby/%2F/switchover", "{}");
+        answer("GET /standby/%2F", "{'vhost':'/','role':'active','" + field + "':1}");
+
+        Run run = run("standby", "switchover");
+
+        assertThat(run.status()).isEqualTo(status);
+        assertThat(run.out() + run.err()).contains(line);
+        assertThat(run.out().contains("with all messages")).isEqualTo(field.equals("source"));
+    }
+
     @Test
     void theActiveSideShowsItsFollowersButKeepsAQuietStatusEmpty() {
         answer("GET /shovels", "[]");

@@ -1,17 +1,31 @@
 package io.leveret.node.passive;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.cluster.replication.core.VhostCopy;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the definitions of a passive vhost equal to those of the active one. One thread; the methods block. */
-final class DefinitionFollower {
+/**
+ * Makes the definitions of a passive vhost equal to those of the active one. It adds at once, and removes when {@link VhostCopy}
+ * says that all earlier messages have arrived. Only access is revoked at once. One thread; the methods block.
+ */
+final class DefinitionFollower implements VhostCopy.Definitions {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Stores the names of the users who came from the active cluster. */
@@ -21,10 +35,24 @@ final class DefinitionFollower {
     }
 
     private final LocalVhost local;
+    private final Evidence evidence;
     private final Users stored;
+    private final PolicyMatchers policies = new PolicyMatchers(warning -> {});
+    private @Nullable Snapshot snapshot;
     private VhostDefinitions wanted;
     private Set<String> queues = Set.of();
-    private long digest;
+    private Set<String> queuesHere;
+
+    /** What this vhost has too much. */
+    private List<DefinitionChange> removals = List.of();
+
+    /** Those of them, encoded, that were known in the round {@link #heardAt}. They are made together. */
+    private final Set<ByteBuffer> heard = new HashSet<>();
+
+    private long heardAt;
+    private long untilMillis;
+    private Set<String> doomed = Set.of();
+    private Set<String> blocked = Set.of();
 
     /** The active cluster's users as they were copied last. Two links may bring one user, and must not undo each other for ever. */
     private DefinitionsImage copiedUsers = DefinitionsImage.EMPTY;
@@ -35,54 +63,146 @@ final class DefinitionFollower {
     private @Nullable DefinitionsImage checked;
 
     private long checkedAtNanos;
-    private @Nullable String fault;
+    private @Nullable String additionRefusal;
+    private @Nullable String removalRefusal;
+    private long removedAtNanos;
 
-    DefinitionFollower(LocalVhost local, Users stored) {
+    DefinitionFollower(LocalVhost local, Evidence evidence, Users stored) {
         this.local = local;
+        this.evidence = evidence;
         this.stored = stored;
         this.wanted = new VhostDefinitions(DefinitionsImage.EMPTY, local.name());
+        this.queuesHere = new VhostDefinitions(here(), local.name()).queues();
     }
 
     long digest() {
-        return digest;
+        return snapshot == null ? 0 : snapshot.digest();
     }
 
-    /** Those of the active vhost. */
-    Set<String> queues() {
+    @Override
+    public Set<String> queues() {
         return queues;
     }
 
-    /** Why a definition cannot follow. */
-    @Nullable
-    String fault() {
-        return fault;
+    /** Those of the passive vhost. */
+    Set<String> queuesHere() {
+        return queuesHere;
     }
 
-    /** @param changed null if the active side has the same as before */
-    void follow(LinkAnswer.@Nullable Snapshot changed) throws LinkException {
-        long now = local.node().clock().nanoTime();
+    @Override
+    public boolean isBlocked(String queue) {
+        return blocked.contains(queue);
+    }
+
+    @Override
+    public boolean isDeadLettering(String name) {
+        QueueDefinition queue = here().queue(new QueueName(local.name(), name));
+        return queue != null
+                && (queue.arguments().containsKey("x-dead-letter-exchange")
+                        || policies.forQueue(here(), queue).text("dead-letter-exchange") != null);
+    }
+
+    @Override
+    public boolean isDeletingDeadLetterSource() {
+        return doomed.stream().anyMatch(this::isDeadLettering);
+    }
+
+    /** Why a definition cannot follow. An addition may only be waiting for a removal. */
+    @Nullable
+    String fault() {
+        String refusal = removals.isEmpty() ? additionRefusal : removalRefusal;
+        return refusal == null ? null : "definition sync failed: " + refusal;
+    }
+
+    /** Takes the answer to a poll. */
+    void follow(LinkAnswer answer) throws LinkException {
+        SnapshotPatch patch = answer.changes().patch();
+        Snapshot changed = patch != null && snapshot != null ? patch.applyTo(snapshot) : answer.definitions();
         if (changed != null) {
+            snapshot = changed;
             wanted = VhostDefinitions.of(changed, local.name());
             queues = wanted.queues();
-            digest = changed.digest();
-        } else if (here() == checked && (fault == null || now - checkedAtNanos < RETRY_NANOS)) {
-            return;
         }
+        if (changed != null || here() != checked || (additionRefusal != null && isLongAgo(checkedAtNanos))) {
+            add();
+        }
+    }
+
+    private boolean isLongAgo(long nanos) {
+        return local.node().clock().nanoTime() - nanos >= RETRY_NANOS;
+    }
+
+    private void add() throws LinkException {
         checked = here();
-        checkedAtNanos = now;
+        checkedAtNanos = local.node().clock().nanoTime();
         Set<UserName> users = followedUsers();
-        List<Optional<String>> refusals = List.of(
-                local.define(userChanges(users)),
-                remove(wanted.removals(here(), users)),
-                local.define(wanted.additions(here(), users)),
-                local.define(userDeletions(users)));
-        copiedUsers = wanted.image();
-        copiedNames = users;
-        fault = refusals.stream()
+        Map<Boolean, List<DefinitionChange>> byAccess = wanted.removals(here(), users).stream()
+                .collect(Collectors.partitioningBy(each -> each instanceof DefinitionChange.DeletePermission
+                        || each instanceof DefinitionChange.DeleteTopicPermission));
+        additionRefusal = Stream.of(
+                        local.define(userChanges(users)),
+                        local.define(byAccess.getOrDefault(true, List.of())),
+                        local.define(wanted.additions(here(), users)),
+                        local.define(userDeletions(users)))
                 .flatMap(Optional::stream)
                 .findFirst()
-                .map(each -> "definition sync failed: " + each)
                 .orElse(null);
+        copiedUsers = wanted.image();
+        copiedNames = users;
+        queuesHere = new VhostDefinitions(here(), local.name()).queues();
+        removals = byAccess.getOrDefault(false, List.of());
+        heard.retainAll(removals.stream().map(VhostDefinitions::encoded).collect(Collectors.toSet()));
+        doomed = deletedBy(removals, here());
+        blocked = queues.stream()
+                .filter(each -> !removals.isEmpty() && (doomed.contains(each) || !queuesHere.contains(each)))
+                .collect(Collectors.toSet());
+        removalRefusal = removals.isEmpty() ? null : removalRefusal;
+    }
+
+    @Override
+    public long removalsHeardAt(long now) {
+        if (heard.isEmpty() && (removalRefusal == null || isLongAgo(removedAtNanos))) {
+            removals.forEach(each -> heard.add(VhostDefinitions.encoded(each)));
+            heardAt = now;
+        }
+        return heard.isEmpty() ? Long.MAX_VALUE : heardAt;
+    }
+
+    @Override
+    public void remove() throws LinkException {
+        List<DefinitionChange> due = removals.stream()
+                .filter(each -> heard.contains(VhostDefinitions.encoded(each)))
+                .toList();
+        // What makes way for a new queue of the same name goes first. The rest then waits for that queue, too.
+        List<DefinitionChange> inTheWay = due.stream()
+                .filter(each -> !blocked.isEmpty() && !Collections.disjoint(deletedBy(List.of(each), here()), blocked))
+                .toList();
+        due = inTheWay.isEmpty() ? due : inTheWay;
+        try {
+            for (String queue : deletedBy(due, here())) {
+                if (!evidence.isDeleted(queue)) {
+                    local.setAsideFrom(
+                            queue,
+                            evidence.keptFrom(queue),
+                            "the active cluster no longer has their queue, and nothing shows that it was deleted on purpose");
+                }
+            }
+            removalRefusal = local.define(due).orElse(null);
+        } catch (LinkException e) {
+            removalRefusal = e.getMessage();
+        }
+        removedAtNanos = local.node().clock().nanoTime();
+        if (inTheWay.isEmpty() || removalRefusal != null) {
+            heard.clear();
+        }
+        add();
+        untilMillis = heard.isEmpty() && removalRefusal == null && additionRefusal == null ? heardAt : untilMillis;
+    }
+
+    @Override
+    public long untilMillis(long now) {
+        untilMillis = removals.isEmpty() && additionRefusal == null ? now : untilMillis;
+        return untilMillis;
     }
 
     private DefinitionsImage here() {
@@ -123,32 +243,30 @@ final class DefinitionFollower {
                 .toList();
     }
 
-    /** Until the copy has been complete, a queue that the active side lacks may have the only copies of its messages. */
-    private Optional<String> remove(List<DefinitionChange> removals) throws LinkException {
-        if (local.replication().copied().untilMillis() == 0) {
-            setAside(removals, "the active cluster does not have their queue");
-        }
-        return local.define(removals);
-    }
-
     /** Deletes all queues, whose ids mean nothing in a new pair. Their messages are set aside. */
-    void clear() throws LinkException {
-        List<DefinitionChange> removals = new VhostDefinitions(here(), local.name()).withoutQueues();
-        setAside(removals, "they were here before this vhost became passive");
+    static void clear(LocalVhost local) throws LinkException {
+        DefinitionsImage image = local.node().store().image();
+        List<DefinitionChange> removals = new VhostDefinitions(image, local.name()).withoutQueues();
+        for (String queue : deletedBy(removals, image)) {
+            local.setAsideFrom(queue, MessageId.ZERO, "they were here before this vhost became passive");
+        }
         Optional<String> refusal = local.define(removals);
         if (refusal.isPresent()) {
             throw new LinkException(refusal.get());
         }
     }
 
-    private void setAside(List<DefinitionChange> removals, String reason) throws LinkException {
-        DefinitionsImage image = here();
-        for (DefinitionChange each : removals) {
+    /** The queues that these changes would delete, also with their exchanges. */
+    private static Set<String> deletedBy(List<DefinitionChange> changes, DefinitionsImage before) {
+        Set<String> deleted = new TreeSet<>();
+        DefinitionsImage image = before;
+        for (DefinitionChange each : changes) {
             DefinitionChange.Applied applied = each.applyTo(image);
             image = applied.image();
-            for (QueueDefinition queue : applied.delta().queuesDeleted()) {
-                local.setAsideAll(queue.name().value(), reason);
-            }
+            applied.delta()
+                    .queuesDeleted()
+                    .forEach(queue -> deleted.add(queue.name().value()));
         }
+        return deleted;
     }
 }

@@ -25,6 +25,16 @@ sealed interface LinkRequest {
      */
     record Poll(long digest, boolean isTaking, List<CopyCall.To> calls) implements LinkRequest {}
 
+    /**
+     * A poll that is answered with {@link LinkAnswer.Changes}. Needs a {@link Site} with a history.
+     *
+     * @param sinceIndex of the active cluster's metadata; the asker has heard the ends of queues up to there
+     */
+    record PollChanges(Poll poll, long sinceIndex) implements LinkRequest {}
+
+    /** An {@link Attach} that also leaves a mark in the history. Needs a {@link Site} with a history. */
+    record Mark(String follower) implements LinkRequest {}
+
     /** Begins a switchover. @param back the URIs of the asker; empty for those that the active cluster has stored */
     record Yield(List<String> back) implements LinkRequest {}
 
@@ -39,12 +49,14 @@ sealed interface LinkRequest {
         out.putByte(VERSION);
         if (this instanceof Poll poll) {
             out.putByte(3);
-            out.putFixedLong(poll.digest());
-            out.putFlag(poll.isTaking());
-            out.putList(poll.calls(), (to, each) -> {
-                to.putShortText(each.queue());
-                CopyCodec.write(to, each.call());
-            });
+            write(out, poll);
+        } else if (this instanceof PollChanges changes) {
+            out.putByte(16);
+            write(out, changes.poll());
+            out.putVar(changes.sinceIndex());
+        } else if (this instanceof Mark mark) {
+            out.putByte(17);
+            out.putShortText(mark.follower());
         } else if (this instanceof Yield begin) {
             out.putByte(4);
             out.putList(begin.back(), RecordWriter::putText);
@@ -72,17 +84,31 @@ sealed interface LinkRequest {
         LinkRequest request = switch (type) {
             case 1 -> new Hello();
             case 2 -> new Attach();
-            case 3 ->
-                new Poll(
-                        in.getFixedLong(),
-                        in.getFlag(),
-                        in.getList(from -> new CopyCall.To(from.getShortText(), CopyCodec.readCall(from))));
+            case 3 -> poll(in);
             case 4 -> new Yield(in.getList(RecordReader::getText));
             case 5 -> new HandOver(in.getVar(), in.getVar());
             case 6 -> new Resume(in.getVar());
+            case 16 -> new PollChanges(poll(in), in.getVar());
+            case 17 -> new Mark(in.getShortText());
             default -> throw CodecException.unknown("a replication request of type", type);
         };
         in.expectEnd();
         return request;
+    }
+
+    private static void write(RecordWriter out, Poll poll) {
+        out.putFixedLong(poll.digest());
+        out.putFlag(poll.isTaking());
+        out.putList(poll.calls(), (to, each) -> {
+            to.putShortText(each.queue());
+            CopyCodec.write(to, each.call());
+        });
+    }
+
+    private static Poll poll(RecordReader in) {
+        return new Poll(
+                in.getFixedLong(),
+                in.getFlag(),
+                in.getList(from -> new CopyCall.To(from.getShortText(), CopyCodec.readCall(from))));
     }
 }

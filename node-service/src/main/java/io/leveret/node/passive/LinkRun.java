@@ -2,6 +2,7 @@ package io.leveret.node.passive;
 
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.bridge.shovel.Shovels;
 import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -12,6 +13,7 @@ import io.leveret.node.cluster.replication.core.VhostCopy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,8 +27,9 @@ final class LinkRun implements VhostCopy.Sites {
     private static final int BASE_SPREAD = 1 << 24;
 
     private final LocalVhost local;
-    private final OtherCluster other;
+    private final ActiveSide other;
     private final List<String> source;
+    private final Evidence evidence;
     private final DefinitionFollower definitions;
     private final VhostCopy copy;
     private String pair;
@@ -34,24 +37,36 @@ final class LinkRun implements VhostCopy.Sites {
     private @Nullable String alarm;
     private boolean hasTriedFormerLink;
 
+    /** The index of the active cluster's metadata at the last mark, and at the last comparison. */
+    private long markedIndex;
+
+    private long comparedIndex;
+
     /** Checks the active cluster, and prepares the vhost. @param earlier how far an earlier run has come */
-    LinkRun(LocalVhost local, Replication begun, OtherCluster other, LinkStatus earlier) throws LinkException {
+    LinkRun(LocalVhost local, Replication begun, ActiveSide other, LinkStatus earlier) throws LinkException {
         this.local = local;
         this.other = other;
         this.source = begun.source();
         this.pair = begun.pair().id();
-        this.definitions = new DefinitionFollower(local, names -> change((current, image) -> current.withUsers(names)));
+
         this.site = other.ask(new LinkRequest.Hello()).site();
         if (pair.isEmpty()) {
             site = other.ask(new LinkRequest.Attach()).site();
-            definitions.clear();
-            pair = change((current, image) -> current.with(site.pair()).with(Replication.Copied.NOTHING))
+            DefinitionFollower.clear(local);
+            pair = change((current, image) -> current.with(site.pair())
+                            .with(Replication.Copied.NOTHING)
+                            .with(current.history().unmarked()))
                     .pair()
                     .id();
         }
-        long stored = change(this::aligned).copied().untilMillis();
+        Replication aligned = change(this::aligned);
+        long stored = aligned.copied().untilMillis();
+        this.evidence = new Evidence(aligned.history().checkedIndex());
+        this.definitions =
+                new DefinitionFollower(local, evidence, names -> change((current, image) -> current.withUsers(names)));
         this.copy = new VhostCopy(
                 this,
+                definitions,
                 stored == 0 ? 0 : Math.max(stored, earlier.untilMillis()),
                 stored == 0 ? List.of() : earlier.queues(),
                 local.node().randomness()::nextLong);
@@ -79,10 +94,12 @@ final class LinkRun implements VhostCopy.Sites {
         if (fault != null) {
             throw new LinkException(fault);
         }
-        Replication next = site.hasHandedOverTo(current) ? current : current.with(site.pair());
+        Replication next = site.hasHandedOverTo(current) || site.pair().equals(current.pair())
+                ? current
+                : current.with(site.pair()).with(current.history().unmarked());
         if (site.epochBase() != current.copied().activeBase()) {
             // A forced start may have lost queues there, so what is only here must be set aside.
-            next = next.with(site.copiedUntil(0));
+            next = next.with(site.copiedUntil(0)).with(next.history().checkedUpTo(0));
         }
         long base = EpochRanges.above(image, local.name(), site.epochBase(), site.index());
         return base == current.epochBase()
@@ -94,22 +111,21 @@ final class LinkRun implements VhostCopy.Sites {
     void round() throws IOException {
         alarm = local.node().alarm().get();
         copy.round(local.node().clock().currentTimeMillis(), alarm != null);
+        evidence.afterRound(copy.roundMillis(), copy.untilMillis());
         long stored = local.replication().copied().untilMillis();
         if (copy.untilMillis() == 0 && stored != 0) {
             LOG.warn(
                     "vhost '{}': the copy lacks messages that it had, and is not complete until they are copied again",
                     local.name());
-            change((current, image) -> current.with(site.copiedUntil(0)));
-        } else if (copy.untilMillis() - stored > STORED_EVERY_MILLIS) {
-            if (site.role() == Replication.Role.ACTIVE) {
-                tell(new LinkRequest.Attach());
-            }
+            change((current, image) -> current.with(current.copied().until(0)));
+        } else if (copy.untilMillis() - stored > STORED_EVERY_MILLIS || isFirstCheck(local.replication())) {
+
             storeProgress();
-            if (stored == 0) {
+            if (stored == 0 && copy.untilMillis() != 0) {
                 LOG.info("vhost '{}': the copy is complete", local.name());
             }
         }
-        if (stored != 0 && !hasTriedFormerLink) {
+        if (stored != 0 && !hasTriedFormerLink && !isFormerLinkRunning()) {
             hasTriedFormerLink = true;
             endFormerLink();
         }
@@ -118,11 +134,52 @@ final class LinkRun implements VhostCopy.Sites {
     /** Lets the next node that runs the link know the lag, even if the active cluster is gone by then. */
     void storeProgress() throws LinkException {
         long until = copy.untilMillis();
-        change((current, image) -> until > current.copied().untilMillis()
-                        && site.fault(current) == null
+        change((current, image) -> site.fault(current) == null
                         && site.epochBase() == current.copied().activeBase()
-                ? current.with(site.copiedUntil(until))
+                ? checked(current.with(current.copied()
+                        .until(until == 0 ? 0 : Math.max(until, current.copied().untilMillis()))))
                 : current);
+    }
+
+    private boolean isFirstCheck(Replication current) {
+        return local.keepsHistory()
+                && current.history().checkedIndex() == 0
+                && !checked(current).equals(current);
+    }
+
+    /** Only an index up to the last mark means the same after the active cluster has gone back. */
+    private Replication checked(Replication current) {
+        return current.with(current.history()
+                .checkedUpTo(Math.min(evidence.checkedIndex(), current.copied().activeIndex())));
+    }
+
+    /**
+     * Leaves a mark that is later than the epochs of the leaders that have answered. A cluster that goes back and gives out
+     * these epochs again then lacks it.
+     */
+    private void mark() throws LinkException {
+        String known = local.replication().history().follower();
+        String follower =
+                known.isEmpty() ? Long.toHexString(local.node().randomness().nextLong()) : known;
+        boolean isNamed = site.history() != null && local.keepsHistory();
+        tell(isNamed ? new LinkRequest.Mark(follower) : new LinkRequest.Attach());
+        change((current, image) -> {
+            requireAligned(current, image);
+            return checked(current.with(site.copiedUntil(current.copied().untilMillis()))
+                    .with(current.history().withMark(follower, site.markOf(follower))));
+        });
+        markedIndex = site.role() == Replication.Role.ACTIVE ? site.index() : markedIndex;
+    }
+
+    private void requireAligned(Replication current, ClusterImage image) throws LinkException {
+        if (!continues(current) || !aligned(current, image).equals(current)) {
+            throw new LinkException("the state of a cluster has changed; resynchronising");
+        }
+    }
+
+    /** Until its shovel has stopped, that may declare its queue again. */
+    private boolean isFormerLinkRunning() {
+        return local.node().store().cluster().tasks().containsKey(Shovels.task(local.name(), Replication.LINK_NAME));
     }
 
     private void endFormerLink() throws LinkException {
@@ -142,18 +199,29 @@ final class LinkRun implements VhostCopy.Sites {
     }
 
     @Override
-    public VhostCopy.Polled askActive(List<CopyCall.To> calls) throws LinkException {
-        LinkAnswer answer = other.ask(new LinkRequest.Poll(definitions.digest(), alarm == null, calls));
+    public List<CopyAnswer> askActive(List<CopyCall.To> calls) throws LinkException {
+        LinkRequest.Poll poll = new LinkRequest.Poll(definitions.digest(), alarm == null, calls);
+        LinkAnswer answer =
+                other.ask(site.history() == null ? poll : new LinkRequest.PollChanges(poll, evidence.heardIndex()));
         site = answer.site();
         ClusterImage image = local.node().store().cluster();
-        Replication current = image.definitions().replication(local.name());
-        if (!continues(current)
-                || !aligned(current, image).equals(current)
-                || answer.answers().size() != calls.size()) {
-            throw new LinkException("the state of a cluster has changed; resynchronising");
+        requireAligned(image.definitions().replication(local.name()), image);
+        if (answer.answers().size() != calls.size()) {
+            throw new LinkException("malformed response from the other cluster: it has not answered each call");
         }
-        definitions.follow(answer.definitions());
-        return new VhostCopy.Polled(definitions.queues(), answer.answers());
+        evidence.heard(answer.changes().ends(), site.index(), definitions.queuesHere());
+        if (answer.answers().stream().anyMatch(CopyAnswer.Compared.class::isInstance)) {
+            comparedIndex = site.index();
+        }
+        // The revision of a yielding vhost names its switchover, so the mark has to wait.
+        if (comparedIndex > markedIndex && site.role() == Replication.Role.ACTIVE) {
+            mark();
+        }
+        definitions.follow(answer);
+        return IntStream.range(0, calls.size())
+                .mapToObj(at ->
+                        evidence.judged(calls.get(at).queue(), answer.answers().get(at)))
+                .toList();
     }
 
     @Override
@@ -162,8 +230,8 @@ final class LinkRun implements VhostCopy.Sites {
     }
 
     @Override
-    public void setAside(String queue, RunSet ids, boolean isLastingOnly) throws LinkException {
-        local.setAside(queue, ids, isLastingOnly, "the active cluster does not have them, and has not settled them");
+    public void setAside(String queue, RunSet ids) throws LinkException {
+        local.setAside(queue, ids, "the active cluster does not have them, and has not settled them");
     }
 
     /** Sends a request that changes the role of the other cluster. */

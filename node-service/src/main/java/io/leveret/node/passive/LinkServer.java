@@ -1,7 +1,6 @@
 package io.leveret.node.passive;
 
 import io.leveret.model.VhostName;
-import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsUnavailableException;
 import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.message.CodecException;
@@ -18,12 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the replication link of another cluster. Any node does, and keeps nothing between two requests but the encoded
- * definitions: the leaders have the sessions. Any thread. Bound: one request for each channel of an administrator.
+ * Answers the replication link of another cluster. Any node does, and keeps nothing between two requests but the latest
+ * snapshots of the definitions and the {@link QueueEnds}: the leaders have the sessions. Any thread. Bound: one request for each channel of an administrator.
  */
 public final class LinkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
@@ -31,18 +31,19 @@ public final class LinkServer implements AutoCloseable {
     private static final int WAITING_MAX = 10_000;
     private static final int PAIR_ID_BYTES = 16;
 
-    private record Encoded(DefinitionsImage image, LinkAnswer.Snapshot snapshot) {}
-
     private final LinkServices node;
     private final WorkerPool polls = new WorkerPool("replication", THREADS, WAITING_MAX);
 
     /** Changes of role block, and must not hold up the polls of other vhosts. */
     private final WorkerPool changes = new WorkerPool("replication-roles", 1, WAITING_MAX);
 
-    private final Map<VhostName, Encoded> definitions = new ConcurrentHashMap<>();
+    private final Map<VhostName, Snapshots> definitions = new ConcurrentHashMap<>();
+    private final QueueEnds ends = new QueueEnds();
 
     public LinkServer(LinkServices node) {
         this.node = node;
+        // Early, so that no image is newer than the ends.
+        node.store().addEarlyListener(ends);
     }
 
     /** The stage does not fail: a refusal is an answer. */
@@ -72,7 +73,9 @@ public final class LinkServer implements AutoCloseable {
             return CompletableFuture.failedFuture(new LinkException(
                     "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is disabled. Upgrade all its nodes"));
         } else if (request instanceof LinkRequest.Poll poll) {
-            return poll(image, vhost, poll);
+            return poll(image, vhost, poll, null);
+        } else if (request instanceof LinkRequest.PollChanges changes) {
+            return poll(image, vhost, changes.poll(), changes.sinceIndex());
         } else if (request instanceof LinkRequest.Hello) {
             return CompletableFuture.completedFuture(new LinkAnswer(site(image, vhost), null, List.of()));
         }
@@ -83,22 +86,26 @@ public final class LinkServer implements AutoCloseable {
         return Site.of(node.store().storeId(), image, vhost);
     }
 
-    private CompletionStage<LinkAnswer> poll(ClusterImage image, VhostName vhost, LinkRequest.Poll poll) {
+    /** @param sinceIndex null if the asker takes no {@link LinkAnswer.Changes} */
+    private CompletionStage<LinkAnswer> poll(
+            ClusterImage image, VhostName vhost, LinkRequest.Poll poll, @Nullable Long sinceIndex) {
         if (!poll.calls().stream()
                 .map(CopyCall.To::call)
                 .allMatch(each -> each instanceof CopyCall.Pull || each instanceof CopyCall.Compare)) {
             throw new CodecException("a poll may only compare and pull");
         }
-        Encoded known = definitions.get(vhost);
-        if (known == null || known.image != image.definitions()) {
-            known = new Encoded(image.definitions(), new VhostDefinitions(image.definitions(), vhost).snapshot());
-            definitions.keySet().retainAll(image.definitions().vhosts().keySet());
-            definitions.put(vhost, known);
-        }
-        LinkAnswer.Snapshot changed = known.snapshot.digest() == poll.digest() ? null : known.snapshot;
+        definitions.keySet().retainAll(image.definitions().vhosts().keySet());
+        Snapshots snapshots = definitions.computeIfAbsent(vhost, Snapshots::new);
+        Snapshot earlier = sinceIndex == null ? null : snapshots.withDigest(poll.digest());
+        Snapshot present = snapshots.of(image.definitions());
+        boolean isSame = present.digest() == poll.digest();
+        Snapshot whole = isSame || earlier != null ? null : present;
+        LinkAnswer.Changes changes = new LinkAnswer.Changes(
+                isSame || earlier == null ? null : SnapshotPatch.between(earlier, present),
+                sinceIndex == null ? null : ends.between(vhost, sinceIndex, image.index()));
         return node.leaders()
                 .ask(image, vhost, poll.calls(), poll.isTaking())
-                .thenApply(answers -> new LinkAnswer(site(image, vhost), changed, answers));
+                .thenApply(answers -> new LinkAnswer(site(image, vhost), whole, answers, changes));
     }
 
     private LinkAnswer change(LocalVhost vhost, LinkRequest request) {
@@ -113,12 +120,15 @@ public final class LinkServer implements AutoCloseable {
                         .with(Replication.Role.PASSIVE)
                         .with(new Replication.Pair(
                                 current.pair().id(), current.pair().term() + 1))
-                        .with(new Replication.Copied(0, handOver.epochBase(), 0, 0)));
+                        .with(new Replication.Copied(0, handOver.epochBase(), 0, 0))
+                        .with(current.history().unmarked()));
                 LOG.info("vhost '{}' is passive after a switchover", vhost.name());
             } else if (request instanceof LinkRequest.Resume resume) {
                 vhost.change((current, image) ->
                         requireYielding(current, resume.revision()).with(Replication.Role.ACTIVE));
                 LOG.warn("vhost '{}': the other cluster has cancelled the switchover", vhost.name());
+            } else if (request instanceof LinkRequest.Mark mark) {
+                vhost.change((current, image) -> marked(current, mark.follower()));
             } else {
                 vhost.change((current, image) -> attached(requireActive(current)));
             }
@@ -130,10 +140,16 @@ public final class LinkServer implements AutoCloseable {
 
     /** The revision of a yielding vhost names its switchover, and must stay. */
     private Replication attached(Replication current) {
-        if (current.pair().id().isEmpty()) {
+        if (!current.isPaired()) {
             return current.with(newPair());
         }
         return current.role() == Replication.Role.ACTIVE ? current.revised() : current;
+    }
+
+    private static Replication marked(Replication current, String follower) {
+        return current.role() == Replication.Role.ACTIVE && current.isPaired()
+                ? current.revised().with(current.history().markedBy(follower, current.revision() + 1))
+                : current;
     }
 
     private Replication.Pair newPair() {

@@ -44,7 +44,16 @@ record LinkStatus(
         String role = stored.role().name().toLowerCase(Locale.ROOT);
         List<String> source = OtherCluster.shown(stored.source());
         if (stored.role() != Replication.Role.PASSIVE) {
-            return new StandbyView(vhost.value(), role, source, null, null);
+            return new StandbyView(
+                    vhost.value(),
+                    role,
+                    source,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    stored.history().isPromoted() ? true : null);
         }
         long storedUntil = stored.copied().untilMillis();
         Long lag = lag(storedUntil == 0 ? 0 : Math.max(storedUntil, untilMillis), nowMillis);

@@ -4,12 +4,15 @@ import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.History;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.cluster.replication.core.CopyCall;
@@ -36,6 +39,9 @@ import java.util.stream.IntStream;
 
 /** One vhost of this cluster, as a replication link changes it. Any thread; the methods block. */
 record LocalVhost(LinkServices node, VhostName name) {
+    /** The ids of what a link sets aside begin so. */
+    static final String SET_ASIDE_PREFIX = "copy-";
+
     private static final long ANSWER_SECONDS_MAX = 30;
     private static final int TRIES_MAX = 5;
     private static final int PROPOSALS_MAX = 64;
@@ -51,6 +57,11 @@ record LocalVhost(LinkServices node, VhostName name) {
         return node.store().image().replication(name);
     }
 
+    /** Whether all nodes of this cluster can store a {@link History}. */
+    boolean keepsHistory() {
+        return new FeatureFlags(node.store().cluster()).isEnabled(Feature.REPLICATION_HISTORY);
+    }
+
     ClusterImage upToDate() throws LinkException {
         return await(node.store().clusterUpToDate());
     }
@@ -61,6 +72,9 @@ record LocalVhost(LinkServices node, VhostName name) {
             ClusterImage image = upToDate();
             Replication current = image.definitions().replication(name);
             Replication next = revision.of(current, image);
+            if (!keepsHistory()) {
+                next = next.with(History.NONE);
+            }
             if (next.equals(current)) {
                 return current;
             }
@@ -111,9 +125,9 @@ record LocalVhost(LinkServices node, VhostName name) {
                 .findFirst();
     }
 
-    /** Sets all messages of a queue aside, before it is deleted. */
-    void setAsideAll(String queue, String reason) throws LinkException {
-        CopyAnswer answer = ask(List.of(new CopyCall.To(queue, new CopyCall.Survey(0, MessageId.ZERO))))
+    /** Sets the messages of a queue aside from an id on, before it is deleted. */
+    void setAsideFrom(String queue, MessageId from, String reason) throws LinkException {
+        CopyAnswer answer = ask(List.of(new CopyCall.To(queue, new CopyCall.Survey(0, from))))
                 .get(0);
         if (!(answer instanceof CopyAnswer.Held held) || held.mode() != QueueMode.PASSIVE) {
             throw notRead(queue, answer);
@@ -122,23 +136,22 @@ record LocalVhost(LinkServices node, VhostName name) {
             setAside(
                     queue,
                     held.isLast() ? held.live() : RunSet.range(held.live().first(), MessageId.LAST),
-                    false,
                     reason);
         }
     }
 
     /** Stores messages in the data directory of this node. They stay in their queue. */
-    void setAside(String queue, RunSet ids, boolean isLastingOnly, String reason) throws LinkException {
+    void setAside(String queue, RunSet ids, String reason) throws LinkException {
         ClusterImage image = node.store().cluster();
         QueuePlacement placement = image.placement(new QueueName(name, queue));
-        Pages pages = new Pages(queue, ids, isLastingOnly);
+        Pages pages = new Pages(queue, ids);
         if (placement == null || !pages.hasNext()) {
             return;
         }
         // The same for the same messages, so that a repeated attempt stores nothing twice.
         String content = name + " " + queue + " " + placement.incarnation() + " "
                 + image.definitions().replication(name).epochBase() + " " + ids;
-        String id = "copy-"
+        String id = SET_ASIDE_PREFIX
                 + UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8))
                         .toString()
                         .replace("-", "")
@@ -153,18 +166,17 @@ record LocalVhost(LinkServices node, VhostName name) {
     private final class Pages implements SetAside.Source {
         private final String queue;
         private final RunSet left;
-        private final boolean isLastingOnly;
+
         private List<MessageCopy> page = List.of();
 
-        Pages(String queue, RunSet ids, boolean isLastingOnly) {
+        Pages(String queue, RunSet ids) {
             this.queue = queue;
             this.left = ids.copy();
-            this.isLastingOnly = isLastingOnly;
         }
 
         boolean hasNext() throws LinkException {
             while (page.isEmpty() && !left.isEmpty()) {
-                CopyAnswer answer = ask(List.of(new CopyCall.To(queue, new CopyCall.Read(left.copy(), isLastingOnly))))
+                CopyAnswer answer = ask(List.of(new CopyCall.To(queue, new CopyCall.Read(left.copy()))))
                         .get(0);
                 if (!(answer instanceof CopyAnswer.Page read)) {
                     throw notRead(queue, answer);

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** A connection to one node of the other cluster. One thread; the methods block. */
-final class OtherCluster implements AutoCloseable {
+final class OtherCluster implements ActiveSide, AutoCloseable {
     private static final int URIS_MAX = 32;
     private static final int URI_CHARS_MAX = 2048;
 
@@ -84,7 +84,8 @@ final class OtherCluster implements AutoCloseable {
         throw new LinkException("cannot connect to " + String.join("; ", reasons), !isRefused);
     }
 
-    LinkAnswer ask(LinkRequest request) throws LinkException {
+    @Override
+    public LinkAnswer ask(LinkRequest request) throws LinkException {
         try {
             return LinkAnswer.decode(channel.replicate(request.encode()));
         } catch (ClientException e) {
@@ -103,8 +104,8 @@ final class OtherCluster implements AutoCloseable {
         }
     }
 
-    /** Deletes a queue there unless it has consumers. */
-    void deleteUnused(String queue) throws ClientException {
+    @Override
+    public void deleteUnused(String queue) throws ClientException {
         try (ClientChannel own = connection.openChannel(ChannelListener.NONE)) {
             own.call(new QueueMethod.Delete(queue, true, false, false));
         }

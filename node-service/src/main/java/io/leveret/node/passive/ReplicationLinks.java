@@ -11,11 +11,14 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataListener;
+import io.leveret.node.setaside.SetAsideQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -102,6 +105,17 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
         return link == null ? null : link.view();
     }
 
+    /** How many messages the links have set aside on this node, by vhost; empty while its disk does not answer. */
+    public Map<String, Long> setAsideHere() {
+        Map<String, Long> counts = new TreeMap<>();
+        for (SetAsideQueue each : Objects.requireNonNullElse(node.setAside().glance(), List.<SetAsideQueue>of())) {
+            if (each.queue() != null && each.id().startsWith(LocalVhost.SET_ASIDE_PREFIX)) {
+                counts.merge(each.queue().name().vhost().value(), each.messages(), Long::sum);
+            }
+        }
+        return counts;
+    }
+
     /** What the metadata tells of a vhost, when no node reports its link. */
     public StandbyView stored(VhostName vhost, Replication replication) {
         return LinkStatus.NONE
@@ -116,7 +130,7 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
 
     /** Blocks. */
     public void promote(VhostName vhost) throws LinkException {
-        new RoleChanges(new LocalVhost(node, vhost)).promote();
+        new RoleChanges(new LocalVhost(node, vhost)).promote(false);
     }
 
     /**

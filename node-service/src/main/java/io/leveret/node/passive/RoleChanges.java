@@ -32,13 +32,14 @@ final class RoleChanges {
         try (OtherCluster other =
                 OtherCluster.connect(uris, local.name(), 0, local.node().clock())) {
             Site site = active(other);
-            boolean isSame = site.pair().isSame(own.pair()) && !site.isSetBack(own.copied());
+            boolean isSame = site.pair().isSame(own.pair()) && !site.isSetBack(own) && !site.isAheadOf(own);
             boolean isSuccessor = isSame && site.pair().term() >= own.pair().term() + (isPassive ? 0 : 1);
             boolean isFormer = FormerLink.in(image.definitions(), local.name()).isPresent();
             if (!isSuccessor && !isForced && !isFormer) {
                 refuseIfInUse(queues, other);
             }
-            become(uris, isSame ? site.pair() : Replication.Pair.NONE, isSuccessor && isPassive);
+            boolean keepsProgress = isSuccessor && isPassive;
+            become(uris, keepsProgress ? own.pair() : isSame ? site.pair() : Replication.Pair.NONE, keepsProgress);
             return null;
         } catch (LinkException e) {
             if (!e.isUnreachable() || isForced || !(isPassive || queues.isEmpty())) {
@@ -77,8 +78,7 @@ final class RoleChanges {
 
     /** Guards against a command that is run on the wrong cluster. */
     private void refuseIfInUse(Set<String> queues, OtherCluster other) throws LinkException {
-        LinkAnswer.Snapshot snapshot =
-                other.ask(new LinkRequest.Poll(0, false, List.of())).definitions();
+        Snapshot snapshot = other.ask(new LinkRequest.Poll(0, false, List.of())).definitions();
         Set<String> there = snapshot == null
                 ? Set.of()
                 : VhostDefinitions.of(snapshot, local.name()).queues();
@@ -105,11 +105,16 @@ final class RoleChanges {
         return current.with(Replication.Role.PASSIVE)
                 .withSource(uris)
                 .with(pair)
-                .with(keepsProgress ? current.copied() : Replication.Copied.NOTHING);
+                .with(keepsProgress ? current.copied() : Replication.Copied.NOTHING)
+                .with(keepsProgress ? current.history() : current.history().unmarked());
     }
 
-    /** It also ends the switchover of a yielding vhost. */
-    void promote() throws LinkException {
+    /**
+     * It also ends the switchover of a yielding vhost.
+     *
+     * @param isHandedOver whether this is the last step of a switchover, rather than an operator's command
+     */
+    void promote(boolean isHandedOver) throws LinkException {
         Optional<FormerLink> former = FormerLink.in(local.upToDate().definitions(), local.name());
         if (former.isPresent()) {
             local.define(List.of(former.get().deletion()));
@@ -119,6 +124,10 @@ final class RoleChanges {
                         .with(new Replication.Pair(
                                 current.pair().id(), current.pair().term() + 1))
                         .with(Replication.Copied.NOTHING)
+                        .with(
+                                isHandedOver
+                                        ? current.history()
+                                        : current.history().promoted())
                 : current.with(Replication.Role.ACTIVE));
         LOG.info("vhost '{}' is active", local.name());
     }

@@ -1,6 +1,7 @@
 package io.leveret.node.passive;
 
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.History;
 import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param store the data directory of the answering node, by which a cluster recognises itself
  * @param index of its metadata
  * @param activeBase of a passive vhost: the epoch base of the cluster that it replicates from
+ * @param history null if the answering node runs release 1.0.0
  */
 record Site(
         UUID store,
@@ -21,7 +23,8 @@ record Site(
         Replication.Pair pair,
         long epochBase,
         long index,
-        long activeBase) {
+        long activeBase,
+        @Nullable History history) {
     static Site of(UUID store, ClusterImage image, VhostName vhost) {
         Replication own = image.definitions().replication(vhost);
         return new Site(
@@ -31,7 +34,21 @@ record Site(
                 own.pair(),
                 EpochRanges.base(image, vhost),
                 image.index(),
-                own.copied().activeBase());
+                own.copied().activeBase(),
+                own.history());
+    }
+
+    Site with(History told) {
+        return new Site(store, role, revision, pair, epochBase, index, activeBase, told);
+    }
+
+    private History marks() {
+        return history == null ? History.NONE : history;
+    }
+
+    /** The last mark that this site has of a follower; 0 for none. */
+    long markOf(String follower) {
+        return marks().markOf(follower);
     }
 
     boolean isIn(ClusterImage cluster) {
@@ -46,10 +63,25 @@ record Site(
                 && activeBase == passive.epochBase();
     }
 
-    /** Whether this site has gone back to an earlier state since the passive one saw it, so that it uses ids again. */
-    boolean isSetBack(Replication.Copied seen) {
-        return epochBase < seen.activeBase()
+    /**
+     * Whether this site has gone back to an earlier state since the passive one saw it, so that it uses ids again. Without the
+     * feature flag there are no marks, and the revision alone tells, unless another follower raises it. A later term may be that of
+     * a third cluster, which has no mark.
+     */
+    boolean isSetBack(Replication passive) {
+        Replication.Copied seen = passive.copied();
+        boolean isUnmarked = passive.role() == Replication.Role.PASSIVE
+                && pair.term() == passive.pair().term()
+                && !marks().includes(passive.history());
+        return isUnmarked
+                || epochBase < seen.activeBase()
                 || (epochBase == seen.activeBase() && (index < seen.activeIndex() || revision < seen.activeRevision()));
+    }
+
+    /** Whether that vhost has gone back since this site copied from it, and may have used ids again. */
+    boolean isAheadOf(Replication formerActive) {
+        return formerActive.role() != Replication.Role.PASSIVE
+                && !formerActive.history().includes(marks());
     }
 
     Replication.Copied copiedUntil(long millis) {
@@ -69,8 +101,9 @@ record Site(
                     : passive.pair().term() > pair.term()
                             ? "the other cluster has not finished the switchover yet. If it cannot, run 'standby promote' there"
                             : "the other cluster is passive, too. Run 'standby promote' on one of them";
-        } else if (pair.term() < passive.pair().term() || isSetBack(passive.copied())) {
-            return "the other cluster is older than the copy here, as after the restore of a backup" + kept;
+        } else if (pair.term() < passive.pair().term() || isSetBack(passive)) {
+            return "the other cluster is older than the copy here, as after the restore of a backup or a forced start"
+                    + kept;
         }
         return null;
     }

@@ -67,7 +67,7 @@ final class Switchover {
         if (run.site().hasHandedOverTo(local.replication())) {
             forget();
             if (isStill(run, QueueMode.PASSIVE, run.faultBesidesAlarm())) {
-                new RoleChanges(local).promote();
+                new RoleChanges(local).promote(true);
             }
         } else if (back == null) {
             endUnlessAsked();
@@ -118,8 +118,10 @@ final class Switchover {
         List<String> moving = run.copy().notStill(mode);
         waitingFor = fault != null
                 ? "the link (" + fault + ")"
-                : moving.isEmpty() ? "the handover" : "the last messages of queue '" + moving.get(0) + "'";
-        return fault == null && moving.isEmpty();
+                : !moving.isEmpty()
+                        ? "the last messages of queue '" + moving.get(0) + "'"
+                        : run.copy().isDefined() ? "the handover" : "the last changes of definitions";
+        return fault == null && moving.isEmpty() && run.copy().isDefined();
     }
 
     /** The link is down. It may come back in time, and it finishes the switchover if the other cluster has handed over. */

@@ -43,7 +43,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,18 +62,16 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     }
 
     /** It has all users, so that the passive side can tell a deleted user from one who has lost a permission. */
-    LinkAnswer.Snapshot snapshot() {
+    Snapshot snapshot() {
         List<DefinitionChange> changes = new ArrayList<>();
         image.users().keySet().forEach(user -> changes.addAll(ofUser(user, DefinitionsImage.EMPTY)));
         entries(user -> true).forEach(each -> changes.add(each.put));
         RecordWriter out = new RecordWriter();
         out.putList(changes, ChangeCodec::write);
-        byte[] bytes = out.toByteArray();
-        UUID hash = UUID.nameUUIDFromBytes(bytes);
-        return new LinkAnswer.Snapshot(hash.getMostSignificantBits() ^ hash.getLeastSignificantBits(), bytes);
+        return Snapshot.of(out.toByteArray());
     }
 
-    static VhostDefinitions of(LinkAnswer.Snapshot snapshot, VhostName vhost) throws LinkException {
+    static VhostDefinitions of(Snapshot snapshot, VhostName vhost) throws LinkException {
         try {
             DefinitionsImage image = DefinitionsImage.EMPTY;
             for (DefinitionChange each : new RecordReader(snapshot.bytes()).getList(ChangeCodec::read)) {
@@ -205,7 +202,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return changes.map(VhostDefinitions::encoded).collect(Collectors.toSet());
     }
 
-    private static ByteBuffer encoded(DefinitionChange change) {
+    static ByteBuffer encoded(DefinitionChange change) {
         RecordWriter out = new RecordWriter();
         ChangeCodec.write(out, change);
         return ByteBuffer.wrap(out.toByteArray());

@@ -4,6 +4,7 @@ import io.leveret.model.view.StandbyView;
 import io.leveret.node.passive.ReplicationLinks;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,15 @@ record StandbyMetrics(ReplicationLinks links) {
                         "leveret_standby_messages_waiting",
                         "Messages that are not copied yet",
                         each -> known(link(each).waiting()));
+        List<Map.Entry<String, Long>> setAside = links.setAsideHere().entrySet().stream()
+                .filter(each -> selection.hasVhost(each.getKey()))
+                .toList();
+        out.general()
+                .labelled(setAside, each -> Labels.of("vhost", each.getKey()))
+                .gauge(
+                        "leveret_standby_messages_set_aside",
+                        "Messages that the replication link has set aside on this node",
+                        each -> each.getValue());
         if (selection.form() != Selection.Form.SUMS) {
             List<Queue> queues = vhosts.stream()
                     .flatMap(vhost ->

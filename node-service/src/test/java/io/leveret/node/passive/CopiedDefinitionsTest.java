@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultConsumer;
+import io.leveret.model.VhostName;
 import io.leveret.node.ControlFixture;
+import io.leveret.node.runtime.SystemClock;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,50 @@ class CopiedDefinitionsTest extends TwoClusters {
         assertThat(get(second, "/queues/$"))
                 .as("an exclusive queue does not follow")
                 .isEmpty();
+    }
+
+    @Test
+    void aQueueLimitDoesNotStopTheReplacementOfAQueue() throws Exception {
+        ok(first, "PUT", "/vhost-limits/$/max-queues", "{'value':1}");
+        Channel active = channel(first);
+        declare(active, "old", Map.of());
+        follow(second, first);
+        cutLink();
+        active.queueDelete("old");
+        declare(active, "new", Map.of());
+        publish(active, "new", 0, 3);
+
+        first.connections().accept();
+        caughtUp(second);
+
+        assertThat(definitions(second)).isEqualTo(definitions(first));
+        assertThat(length(second, "new")).isEqualTo(3);
+    }
+
+    @Test
+    void oneBindingBesideThousandsTravelsAlone() throws Exception {
+        Channel active = channel(first);
+        declare(active, "q", Map.of());
+        for (int i = 0; i < 2_000; i++) {
+            active.queueBind("q", "amq.direct", "key" + i);
+        }
+        List<String> uris = List.of("amqp://guest:guest@127.0.0.1:" + first.amqpPort);
+        try (OtherCluster other = OtherCluster.connect(uris, new VhostName(vhost), 0, new SystemClock())) {
+            Snapshot before = other.ask(poll(0)).definitions();
+            active.queueBind("q", "amq.direct", "key1000a");
+            active.queueUnbind("q", "amq.direct", "key7");
+
+            LinkAnswer answer = other.ask(poll(before.digest()));
+
+            assertThat(before.bytes().length).isGreaterThan(100_000);
+            assertThat(answer.encode().length).isLessThan(300);
+            assertThat(answer.changes().patch().applyTo(before).bytes())
+                    .isEqualTo(other.ask(poll(0)).definitions().bytes());
+        }
+    }
+
+    private static LinkRequest poll(long digest) {
+        return new LinkRequest.PollChanges(new LinkRequest.Poll(digest, false, List.of()), 0);
     }
 
     @Test

@@ -8,12 +8,10 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultConsumer;
 import io.leveret.model.VhostName;
 import io.leveret.node.ControlFixture;
-import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Replication;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -129,6 +127,7 @@ class RoleChangesTest extends TwoClusters {
         declare(old, "onlyHere", Map.of());
         publish(old, "onlyHere", 0, 2);
         promote(second);
+        assertThat(get(second, "/standby/$").path("promoted").asBoolean()).isTrue();
         Channel promoted = channel(second);
         take(promoted, "q", 20);
         publish(promoted, "q", 200, 205);
@@ -189,6 +188,7 @@ class RoleChangesTest extends TwoClusters {
 
         switchOver(first, "{}");
 
+        assertThat(get(first, "/standby/$").has("promoted")).isFalse();
         assertThat(takeAll(first, "q")).isEqualTo(numbers(20, 120));
         caughtUp(second);
         assertThat(length(second, "q")).isZero();
@@ -251,27 +251,6 @@ class RoleChangesTest extends TwoClusters {
         await().atMost(SOON)
                 .until(() -> get(second, "/standby/$").path("role").asString().equals("active"));
         assertThat(takeAll(second, "q")).isEqualTo(numbers(0, 105));
-    }
-
-    @Test
-    void anActiveSideThatWasSetBackIsNotFollowed() throws Exception {
-        withBacklog();
-        follow(second, first);
-
-        change(
-                second,
-                current -> current.with(new Replication.Copied(
-                        current.copied().untilMillis(), current.copied().activeBase(), 0, 1_000)));
-
-        awaitReason(second, "older than the copy here");
-        assertThat(length(second, "q")).isEqualTo(100);
-    }
-
-    private void change(ControlFixture node, UnaryOperator<Replication> change) {
-        VhostName name = new VhostName(vhost);
-        node.define(new DefinitionChange.SetReplication(
-                name,
-                change.apply(node.scope().store().image().replication(name)).revised()));
     }
 
     @Test

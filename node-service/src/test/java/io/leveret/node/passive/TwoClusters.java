@@ -9,7 +9,10 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
+import io.leveret.model.VhostName;
 import io.leveret.node.ControlFixture;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -55,6 +59,7 @@ abstract class TwoClusters {
         ControlFixture node = new ControlFixture(folder, settings);
         node.define(FeatureFlags.enabling(Feature.STANDBY_VERIFY.flag()));
         node.define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
+        node.define(FeatureFlags.enabling(Feature.REPLICATION_HISTORY.flag()));
         return node;
     }
 
@@ -147,6 +152,15 @@ abstract class TwoClusters {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(get(passive, "/standby/$").toString()).contains("\"role\":\"active\""));
+    }
+
+    void change(ControlFixture node, UnaryOperator<Replication> change) {
+        node.define(new DefinitionChange.SetReplication(
+                new VhostName(vhost), change.apply(replication(node)).revised()));
+    }
+
+    Replication replication(ControlFixture node) {
+        return node.scope().store().image().replication(new VhostName(vhost));
     }
 
     void promote(ControlFixture passive) {

@@ -114,7 +114,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         RunSet delivered = Handover.of(state, next).delivered();
         LeaderCore core = node.cluster.seams.leader(state, next, node.cluster.settings(), this, this);
         leader = core;
-        core.epochBase(replication().epochBase());
+        core.copiedWhile(() -> node.cluster.role == SimulatedCluster.Role.SITE);
         node.cluster.ledger(stream.incarnation()).checkRecovered(node.number, next.epoch(), state);
         queue = new QueueLeader(
                 new QueueLeader.Dependencies(

@@ -14,6 +14,7 @@ import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.cluster.replication.core.CopyCall;
 import io.leveret.node.cluster.replication.core.CopyCodec;
 import io.leveret.node.cluster.replication.core.CopyPart;
+import io.leveret.node.cluster.replication.core.FixedDefinitions;
 import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.cluster.replication.core.VhostCopy;
 import java.io.IOException;
@@ -160,7 +161,14 @@ final class SimulatedSites implements VhostCopy.Sites {
                             live,
                             Seams.known(leader.state).minus(live)));
         }
-        copy = copy == null ? new VhostCopy(this, until, List.of(), random::nextLong) : copy;
+        copy = copy == null
+                ? new VhostCopy(
+                        this,
+                        new FixedDefinitions(Set.of(SimulatedCluster.QUEUE.value()), Set.of()),
+                        until,
+                        List.of(),
+                        random::nextLong)
+                : copy;
         try {
             copy.round(now, false);
             if (copy.untilMillis() > until) {
@@ -254,12 +262,12 @@ final class SimulatedSites implements VhostCopy.Sites {
     }
 
     @Override
-    public VhostCopy.Polled askActive(List<CopyCall.To> calls) throws IOException {
+    public List<CopyAnswer> askActive(List<CopyCall.To> calls) throws IOException {
         List<CopyAnswer> answers = ask(active, calls);
         if (isFaulty && random.nextInt(30) == 0) {
             throw new IOException("the connection broke");
         }
-        return new VhostCopy.Polled(Set.of(SimulatedCluster.QUEUE.value()), answers);
+        return answers;
     }
 
     @Override
@@ -268,7 +276,7 @@ final class SimulatedSites implements VhostCopy.Sites {
     }
 
     @Override
-    public void setAside(String queue, RunSet ids, boolean isLastingOnly) {
+    public void setAside(String queue, RunSet ids) {
         setAside.addAll(ids);
     }
 

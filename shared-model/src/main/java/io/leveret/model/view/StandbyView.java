@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param queues only in the answer for one passive vhost
  * @param followers the passive clusters that are in contact, or were lately; null if the vhost is passive
  * @param warning says that the vhost is active in the other cluster, too
+ * @param setAside messages that the link has set aside on the running nodes, and that wait for an operator; null if there are none
+ * @param promoted true if an operator has promoted the vhost, rather than a switchover; otherwise null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StandbyView(
@@ -23,13 +25,15 @@ public record StandbyView(
         @Nullable Link link,
         @Nullable List<Copy> queues,
         @Nullable List<Follower> followers,
-        @Nullable String warning) {
+        @Nullable String warning,
+        @JsonProperty("messages_set_aside") @Nullable Long setAside,
+        @Nullable Boolean promoted) {
     public static final String ACTIVE = "active";
     public static final String PASSIVE = "passive";
 
     public StandbyView(
             String vhost, String role, List<String> source, @Nullable Link link, @Nullable List<Copy> queues) {
-        this(vhost, role, source, link, queues, null, null);
+        this(vhost, role, source, link, queues, null, null, null, null);
     }
 
     /**
@@ -85,10 +89,29 @@ public record StandbyView(
     }
 
     public StandbyView withoutQueues() {
-        return new StandbyView(vhost, role, source, link, null, followers, warning);
+        return new StandbyView(vhost, role, source, link, null, followers, warning, setAside, promoted);
     }
 
     public StandbyView with(List<Follower> heard, @Nullable String bothActive) {
-        return new StandbyView(vhost, role, source, link, queues, heard, bothActive);
+        return new StandbyView(vhost, role, source, link, queues, heard, bothActive, setAside, promoted);
+    }
+
+    /** A link that has no other reason names them. */
+    public StandbyView withSetAside(long messages) {
+        if (messages == 0) {
+            return this;
+        }
+        Link told = link == null || link.reason != null
+                ? link
+                : new Link(
+                        link.node,
+                        link.state,
+                        link.lagMillis,
+                        link.waiting,
+                        link.moved,
+                        messages + (messages == 1 ? " message is" : " messages are") + " set aside",
+                        link.switchover,
+                        link.switchoverError);
+        return new StandbyView(vhost, role, source, told, queues, followers, warning, messages, promoted);
     }
 }

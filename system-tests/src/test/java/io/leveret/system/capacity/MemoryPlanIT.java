@@ -79,7 +79,8 @@ class MemoryPlanIT {
         await().atMost(PATIENCE).until(() -> ctl("status").contains("Free disk space alarm"));
         alarm.countDown();
         Future<?> restore = threads.submit(() -> ctl("restore", backup(), "--timeout", "240"));
-        await().atMost(PATIENCE).until(() -> !alarms.isEmpty() && ctl("list_queues", "name").contains("saved"));
+        await().atMost(PATIENCE)
+                .until(() -> !alarms.isEmpty() && ctl("list_queues", "name").contains("saved"));
         // Now the restore and all publishers go on at the same moment.
         ctl("set_disk_free_limit", "1");
         for (Future<?> each : publishers) {

@@ -53,6 +53,12 @@ record Site(Cluster cluster, int nodes, String vhost, ControlApi control) {
         return output.out();
     }
 
+    void awaitFlag(String flag) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> cluster.ctl(running(), "list_feature_flags").out().contains(flag + "\tenabled"));
+    }
+
     JsonNode link() throws IOException, InterruptedException {
         return control.get(running(), PercentEncoding.path("standby", vhost)).path("link");
     }

@@ -62,13 +62,19 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(List.of("standby_verify"));
+        goForthAndBackUnderLoad(List.of("replication_history", "standby_verify"));
     }
 
     @Test
     void fromFormatTwo() throws Exception {
         start(Release.of("0.3.0"));
-        goForthAndBackUnderLoad(List.of("bcc_keys", "disk_recovery", "internal_queues", "passive_clusters", "standby_verify"));
+        goForthAndBackUnderLoad(List.of(
+                "bcc_keys",
+                "disk_recovery",
+                "internal_queues",
+                "passive_clusters",
+                "replication_history",
+                "standby_verify"));
     }
 
     /** @param newFlags the feature flags that the earlier release lacks */

@@ -43,6 +43,7 @@ final class InternalCodec {
     private static final String STARTED_AT = "started-at";
     private static final String HELD = "held";
     private static final String AUTHOR = "author";
+    private static final String HISTORY = "history";
 
     private InternalCodec() {}
 
@@ -144,6 +145,22 @@ final class InternalCodec {
         value.put("active-base", copied.activeBase());
         value.put("active-index", copied.activeIndex());
         value.put("active-revision", copied.activeRevision());
+        History history = replication.history();
+        if (!history.equals(History.NONE)) {
+            value.put(
+                    HISTORY,
+                    Map.of(
+                            "follower",
+                            history.follower(),
+                            "mark",
+                            history.mark(),
+                            "checked-index",
+                            history.checkedIndex(),
+                            "promoted",
+                            history.isPromoted(),
+                            "marks",
+                            history.marks()));
+        }
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.REPLICATION, value, null);
     }
 
@@ -162,7 +179,20 @@ final class InternalCodec {
                         number(value, "active-base"),
                         number(value, "active-index"),
                         number(value, "active-revision")),
-                texts(value, "users"));
+                texts(value, "users"),
+                history(table(value.get(HISTORY))));
+    }
+
+    private static History history(Map<?, ?> value) {
+        Map<?, ?> stored = table(value.get("marks"));
+        Map<String, Long> marks = new HashMap<>();
+        stored.keySet().stream().map(String::valueOf).forEach(name -> marks.put(name, number(stored, name)));
+        return new History(
+                value.get("follower") instanceof String name ? name : "",
+                number(value, "mark"),
+                number(value, "checked-index"),
+                Boolean.TRUE.equals(value.get("promoted")),
+                Map.copyOf(marks));
     }
 
     private static long number(Map<?, ?> value, String member) {

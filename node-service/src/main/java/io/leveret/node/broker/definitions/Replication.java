@@ -13,13 +13,20 @@ import java.util.List;
  * @param users those who came from the active cluster, and are deleted when they are deleted there
  */
 public record Replication(
-        long revision, Role role, Pair pair, List<String> source, long epochBase, Copied copied, List<String> users) {
+        long revision,
+        Role role,
+        Pair pair,
+        List<String> source,
+        long epochBase,
+        Copied copied,
+        List<String> users,
+        History history) {
     /** The name under which lists of shovels show a replication link. */
     public static final String LINK_NAME = "standby";
 
     /** A vhost that belongs to no pair. */
     public static final Replication NONE =
-            new Replication(0, Role.ACTIVE, Pair.NONE, List.of(), 0, Copied.NOTHING, List.of());
+            new Replication(0, Role.ACTIVE, Pair.NONE, List.of(), 0, Copied.NOTHING, List.of(), History.NONE);
 
     /** The names are stored. */
     public enum Role {
@@ -45,10 +52,15 @@ public record Replication(
      * How far a passive vhost had come when this was stored.
      *
      * @param untilMillis the copy was complete until then; 0: it is not complete
-     * @param activeBase with the next two: the epoch base, metadata index and revision that the active cluster had
+     * @param activeBase with the next two: the epoch base, metadata index and revision that the active cluster had at
+     *     the last mark
      */
     public record Copied(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
         public static final Copied NOTHING = new Copied(0, 0, 0, 0);
+
+        public Copied until(long millis) {
+            return new Copied(millis, activeBase, activeIndex, activeRevision);
+        }
     }
 
     /** What clients are told. */
@@ -57,33 +69,42 @@ public record Replication(
                 + " 'leveretctl standby promote' here";
     }
 
+    /** Whether another cluster has, or has had, the same messages. */
+    public boolean isPaired() {
+        return !pair.id().isEmpty();
+    }
+
     public Replication with(Role next) {
-        return new Replication(revision, next, pair, source, epochBase, copied, users);
+        return new Replication(revision, next, pair, source, epochBase, copied, users, history);
     }
 
     public Replication with(Pair next) {
-        return new Replication(revision, role, next, source, epochBase, copied, users);
+        return new Replication(revision, role, next, source, epochBase, copied, users, history);
     }
 
     public Replication with(Copied next) {
-        return new Replication(revision, role, pair, source, epochBase, next, users);
+        return new Replication(revision, role, pair, source, epochBase, next, users, history);
     }
 
     public Replication withSource(List<String> uris) {
-        return new Replication(revision, role, pair, List.copyOf(uris), epochBase, copied, users);
+        return new Replication(revision, role, pair, List.copyOf(uris), epochBase, copied, users, history);
     }
 
     public Replication withEpochBase(long base) {
-        return new Replication(revision, role, pair, source, base, copied, users);
+        return new Replication(revision, role, pair, source, base, copied, users, history);
     }
 
     public Replication withUsers(Collection<String> names) {
-        return new Replication(revision, role, pair, source, epochBase, copied, List.copyOf(names));
+        return new Replication(revision, role, pair, source, epochBase, copied, List.copyOf(names), history);
+    }
+
+    public Replication with(History next) {
+        return new Replication(revision, role, pair, source, epochBase, copied, users, next);
     }
 
     /** This as the next revision. */
     public Replication revised() {
-        return new Replication(revision + 1, role, pair, source, epochBase, copied, users);
+        return new Replication(revision + 1, role, pair, source, epochBase, copied, users, history);
     }
 
     /** Without the URIs, because those have passwords. */

@@ -74,7 +74,7 @@ public final class RecordReader {
         return new RecordReader(bytes, start, length);
     }
 
-    private long remaining() {
+    public long remaining() {
         return ahead + end - position;
     }
 

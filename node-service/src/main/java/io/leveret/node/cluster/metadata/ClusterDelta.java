@@ -12,20 +12,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isReload true after a whole image was installed: the lists are empty, and everything may have changed
  * @param nodes nodes whose record has changed
+ * @param deletesOnPurpose a client, an operator or their own rule has asked for the deletion of any queues; they were not lost
  */
 public record ClusterDelta(
         boolean isReload,
         DefinitionsDelta definitions,
         Set<NodeName> nodes,
         List<PlacementChange> placements,
-        List<Promotion> promotions) {
+        List<Promotion> promotions,
+        boolean deletesOnPurpose) {
     /** Nothing has changed. */
     public static final ClusterDelta NONE =
-            new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of());
+            new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of(), false);
 
     /** Everything may have changed. */
     public static final ClusterDelta RELOAD =
-            new ClusterDelta(true, DefinitionsDelta.RELOAD, Set.of(), List.of(), List.of());
+            new ClusterDelta(true, DefinitionsDelta.RELOAD, Set.of(), List.of(), List.of(), false);
 
     /** The placement of a queue before and after; null when the queue did not exist then. */
     public record PlacementChange(

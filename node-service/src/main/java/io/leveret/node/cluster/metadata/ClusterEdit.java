@@ -53,6 +53,9 @@ public final class ClusterEdit {
     /** The command comes from a log of format 1, and has the effect that it had there: see {@link FormatOneRules}. */
     boolean isFormatOne;
 
+    /** See {@link ClusterDelta#deletesOnPurpose}. */
+    boolean deletesOnPurpose;
+
     final Set<NodeName> nodesChanged = new TreeSet<>();
     private final List<DefinitionsDelta> definitionDeltas = new ArrayList<>();
     private final Map<Long, PlacementChange> changes = new LinkedHashMap<>();
@@ -89,7 +92,8 @@ public final class ClusterEdit {
                 DefinitionsDelta.merge(definitionDeltas),
                 Set.copyOf(nodesChanged),
                 List.copyOf(changes.values()),
-                List.copyOf(promotions));
+                List.copyOf(promotions),
+                deletesOnPurpose);
     }
 
     /**

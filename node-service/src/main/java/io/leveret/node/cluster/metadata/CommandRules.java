@@ -109,6 +109,7 @@ final class CommandRules {
         if (command.change() instanceof DefinitionChange.SetReplication set) {
             return EpochRanges.set(edit, set);
         }
+        edit.deletesOnPurpose = true;
         return edit.define(command.change());
     }
 
@@ -294,6 +295,7 @@ final class CommandRules {
                 queues.add(placement.queue());
             }
         }
+        edit.deletesOnPurpose = true;
         return queues.isEmpty()
                 ? stale("no such queue any more")
                 : edit.define(new DefinitionChange.DeleteLost(queues, List.of()));
@@ -308,6 +310,7 @@ final class CommandRules {
                 queues.add(placement.queue());
             }
         }
+        edit.deletesOnPurpose = true;
         return queues.isEmpty()
                 ? stale("no such queue or leadership any more")
                 : edit.define(new DefinitionChange.DeleteLost(queues, List.of()));

@@ -26,8 +26,12 @@ public enum Feature {
 
     /** An older node would deliver the stored header BCC. */
     BCC_KEYS("Keep the BCC keys of a message for dead-lettering"),
+
     /** An older leader cannot read the calls for checksums and consumers, and an older node drops a federation name. */
-    STANDBY_VERIFY("Verify a passive cluster, and carry federation links and auto-delete queues over to it");
+    STANDBY_VERIFY("Verify a passive cluster, and carry federation links and auto-delete queues over to it"),
+
+    /** An older node drops the history of a replicated vhost. */
+    REPLICATION_HISTORY("Let each passive cluster mark the history that it copies");
 
     private final String description;
 

@@ -99,7 +99,8 @@ public final class Leadership implements LeaderOutput, QueueEnd {
         RunSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
-        core.epochBase(context.store.image().replication(replica.name().vhost()).epochBase());
+        core.copiedWhile(
+                () -> context.store.image().replication(replica.name().vhost()).isPaired());
         this.commits = new CommitWatch(context.clock.nanoTime());
         DeadLetterSink sink = context.deadLetters()
                 .sinkOf(

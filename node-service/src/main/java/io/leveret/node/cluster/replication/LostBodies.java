@@ -1,10 +1,8 @@
 package io.leveret.node.cluster.replication;
 
 import io.leveret.node.broker.message.MessageId;
-import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.BodyReader;
 import io.leveret.node.broker.queue.LiveMessage;
-import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.core.ReplicaOutput;
@@ -90,7 +88,7 @@ final class LostBodies {
         if (copy == null) {
             LOG.error("queue {}: message {} is corrupt on every replica and is dropped", replica.name(), id);
             replica.context().lost.dropped(replica.incarnation(), id);
-            core.append(new QueueEvent.Settled(RunSet.of(id), QueueEvent.Reason.SETTLED_ELSEWHERE));
+            core.dropCorrupt(id);
         } else if (replica.state().queue().live().attach(id, copy.message())) {
             LOG.warn(
                     "queue {}: message {} was corrupt on this node, and was recovered from a mirror",

@@ -8,11 +8,22 @@ import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.passive.ReplicationLinks;
 import io.leveret.node.passive.Sighting;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The vhosts that belong to a pair of clusters, with what the nodes report of their links. */
 record StandbyList(Resources resources) {
+    /** The messages that the link of a vhost has set aside on one node. */
+    record SetAsideCount(String vhost, long messages) {}
+
+    List<SetAsideCount> setAsideHere() {
+        return resources.scope().links().setAsideHere().entrySet().stream()
+                .map(each -> new SetAsideCount(each.getKey(), each.getValue()))
+                .toList();
+    }
+
     List<StandbyView> all(Predicate<VhostName> which) {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<VhostName> vhosts =
@@ -21,12 +32,20 @@ record StandbyList(Resources resources) {
         List<StandbyView> reported = vhosts.stream().anyMatch(each -> image.role(each) == Replication.Role.PASSIVE)
                 ? resources.cluster().ofAllNodes(links.here(), "/node/standby", StandbyView.class)
                 : List.of();
+        Map<String, Long> setAside = vhosts.isEmpty()
+                ? Map.of()
+                : resources
+                        .cluster()
+                        .ofAllNodes(setAsideHere(), "/node/standby-set-aside", SetAsideCount.class)
+                        .stream()
+                        .collect(Collectors.toMap(SetAsideCount::vhost, SetAsideCount::messages, Long::sum));
         return vhosts.stream()
                 .map(vhost -> reported.stream()
                         .filter(each ->
                                 each.vhost().equals(vhost.value()) && image.role(vhost) == Replication.Role.PASSIVE)
                         .findFirst()
                         .orElseGet(() -> links.stored(vhost, image.replication(vhost))))
+                .map(each -> each.withSetAside(setAside.getOrDefault(each.vhost(), 0L)))
                 .toList();
     }
 

@@ -41,6 +41,7 @@ public final class StandbyResource {
                         "GET",
                         "node/standby",
                         request -> Answer.of(resources.scope().links().here()))
+                .add("GET", "node/standby-set-aside", request -> Answer.of(list.setAsideHere()))
                 .add("PUT", "standby/{vhost}", this::follow)
                 .add("POST", "standby/{vhost}/promote", this::promote)
                 .add("POST", "standby/{vhost}/switchover", this::switchOver);

@@ -24,10 +24,8 @@ public sealed interface CopyAnswer {
      *
      * @param settled messages of the copy that have left the active queue
      * @param unknown messages of the copy that the active queue never had, or has lost
-     * @param isOfFormerQueue the unknown messages are older than the active queue, which was deleted and declared again
      */
-    record Compared(MessageId to, RunSet settled, RunSet unknown, RunSet known, boolean isOfFormerQueue)
-            implements CopyAnswer {}
+    record Compared(MessageId to, RunSet settled, RunSet unknown, RunSet known) implements CopyAnswer {}
 
     /**
      * The next changes.

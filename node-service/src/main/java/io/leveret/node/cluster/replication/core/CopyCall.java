@@ -25,12 +25,8 @@ public sealed interface CopyCall {
      */
     record Put(long session, List<CopyPart> parts, RunSet known, RunSet removed) implements CopyCall {}
 
-    /**
-     * Reads the oldest of these messages at the passive leader, to set them aside.
-     *
-     * @param isLastingOnly skips messages that a restart may lose anyway
-     */
-    record Read(RunSet ids, boolean isLastingOnly) implements CopyCall {}
+    /** Reads the oldest of these messages at the passive leader, to set them aside. */
+    record Read(RunSet ids) implements CopyCall {}
 
     /** Asks a leader for the checksums of its oldest committed messages among these ids. It needs no session. */
     record Checksum(RunSet ids) implements CopyCall {}

@@ -56,7 +56,7 @@ public final class CopyCodec {
         } else if (call instanceof CopyCall.Read read) {
             out.putByte(READ);
             out.putRuns(read.ids());
-            out.putFlag(read.isLastingOnly());
+            out.putFlag(false);
         }
     }
 
@@ -73,7 +73,7 @@ public final class CopyCodec {
             case COMPARE -> new CopyCall.Compare(in.getFixedLong(), held(in));
             case PULL -> new CopyCall.Pull(in.getFixedLong());
             case PUT -> new CopyCall.Put(in.getFixedLong(), in.getList(CopyCodec::part), in.getRuns(), messages(in));
-            case READ -> new CopyCall.Read(in.getRuns(), in.getFlag());
+            case READ -> beforeUnusedFlag(new CopyCall.Read(in.getRuns()), in);
             case CHECKSUM -> new CopyCall.Checksum(in.getRuns());
             case ASK_CONSUMED -> new CopyCall.AskConsumed();
             case MARK_CONSUMED -> new CopyCall.MarkConsumed(in.getFlag());
@@ -94,7 +94,7 @@ public final class CopyCodec {
             out.putRuns(compared.settled());
             out.putRuns(compared.unknown());
             out.putRuns(compared.known());
-            out.putFlag(compared.isOfFormerQueue());
+            out.putFlag(false);
         } else if (answer instanceof CopyAnswer.Batch batch) {
             out.putByte(BATCH);
             writeChanges(out, batch.parts(), batch.known(), batch.removed());
@@ -131,7 +131,8 @@ public final class CopyCodec {
             case REFUSED -> new CopyAnswer.Refused(in.getText());
             case ENDED -> new CopyAnswer.Ended();
             case HELD -> held(in);
-            case COMPARED -> new CopyAnswer.Compared(id(in), messages(in), messages(in), in.getRuns(), in.getFlag());
+            case COMPARED ->
+                beforeUnusedFlag(new CopyAnswer.Compared(id(in), messages(in), messages(in), in.getRuns()), in);
             case BATCH ->
                 new CopyAnswer.Batch(
                         in.getList(CopyCodec::part),
@@ -151,6 +152,12 @@ public final class CopyCodec {
             case CONSUMED -> new CopyAnswer.Consumed(in.getFlag());
             default -> throw CodecException.unknown("a replication answer of type", type);
         };
+    }
+
+    /** With this flag, release 1.0.0 drops messages without evidence. */
+    private static <T> T beforeUnusedFlag(T value, RecordReader in) {
+        in.getFlag();
+        return value;
     }
 
     private static void writeHeld(RecordWriter out, CopyAnswer.Held held) {

@@ -44,9 +44,6 @@ final class CopyFeed {
     private @Nullable MessageCopy large;
     private int largeOffset;
 
-    /** The copy keeps unknown messages for now, because a merge may bring them back. */
-    private boolean isAwaitingMerge;
-
     private boolean isBroken;
     long usedAtNanos;
 
@@ -58,34 +55,27 @@ final class CopyFeed {
     }
 
     boolean isOver() {
-        return isBroken || (isAwaitingMerge && !log.placement().hasAbandoned());
+        return isBroken;
     }
 
-    CopyAnswer.Compared compare(CopyAnswer.Held there) {
+    CopyAnswer compare(CopyAnswer.Held there) {
         Comparison compared = Comparison.of(state, there.from(), there.to(), there.live());
+        RunSet settled = compared.drop().intersection(compared.known()).minus(log.corrupt());
+        RunSet unknown = compared.drop().minus(settled);
+        if (!unknown.isEmpty() && log.placement().isMerging()) {
+            return new CopyAnswer.Refused("it lacks messages that a replica may still bring back");
+        }
         limit = compared.to().min(committedAtStart);
         missing.addAll(compared.missing().within(MessageId.ZERO, limit));
         held += there.live()
                 .within(MessageId.ZERO, limit)
                 .minus(compared.drop())
                 .size();
-        RunSet unknown = compared.drop().minus(compared.known());
-        if (!unknown.isEmpty() && log.placement().hasAbandoned()) {
-            isAwaitingMerge = true;
-            unknown = new RunSet();
-        }
         return new CopyAnswer.Compared(
                 compared.to(),
-                compared.drop().intersection(compared.known()),
+                settled,
                 unknown,
-                compared.known().within(MessageId.ZERO, limit).minus(compared.missing()),
-                log.placement().lossyEpoch() == 0 && isBeforeAllKnown(unknown));
-    }
-
-    private boolean isBeforeAllKnown(RunSet ids) {
-        return ids.isEmpty()
-                || state.known().isEmpty()
-                || ids.last().epoch() < state.known().first().epoch();
+                compared.known().within(MessageId.ZERO, limit).minus(compared.missing()));
     }
 
     /** The leader has applied an event. */
@@ -95,7 +85,8 @@ final class CopyFeed {
             missing.add(merged.copy().id());
         }
         for (LiveMessage each : event.removed) {
-            if (large != null && large.id().equals(each.id())) {
+            if (log.corrupt().contains(each.id())
+                    || (large != null && large.id().equals(each.id()))) {
                 isBroken = true;
             } else if (!isBroken && each.id().compareTo(limit) <= 0 && !missing.contains(each.id())) {
                 removed.add(each.id());

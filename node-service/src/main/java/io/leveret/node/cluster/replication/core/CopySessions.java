@@ -120,7 +120,10 @@ public final class CopySessions {
             return;
         }
         Consumer<List<MessageCopy>> answer = copies -> {
-            boolean isStill = core.isQuiet() && !queue.hasDeadLettersAtRisk();
+            // A switchover must not leave the messages of an abandoned replica behind.
+            boolean isStill = core.isQuiet()
+                    && !queue.hasDeadLettersAtRisk()
+                    && !(mode.get() == QueueMode.PAUSED && log.placement().hasAbandoned());
             then.accept(
                     isEnded || feed.isOver()
                             ? new CopyAnswer.Ended()
@@ -171,13 +174,10 @@ public final class CopySessions {
 
     private void read(CopyCall.Read read, Consumer<CopyAnswer> then) {
         LiveMessages live = log.state().queue().live();
-        List<LiveMessage> next = BackfillChoice.next(live, read.ids(), PAGE_MESSAGES, CopyPart.BYTES_MAX);
-        MessageId to =
-                next.isEmpty() ? MessageId.LAST : next.get(next.size() - 1).id();
-        List<LiveMessage> wanted = next.stream()
-                .filter(each -> !read.isLastingOnly()
-                        || (each.isPersistent() && log.state().isDurable()))
-                .toList();
+        List<LiveMessage> wanted = BackfillChoice.next(live, read.ids(), PAGE_MESSAGES, CopyPart.BYTES_MAX);
+        MessageId to = wanted.isEmpty()
+                ? MessageId.LAST
+                : wanted.get(wanted.size() - 1).id();
         reader.read(
                 wanted,
                 copies -> then.accept(

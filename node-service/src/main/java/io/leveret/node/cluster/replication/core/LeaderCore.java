@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -342,9 +343,14 @@ public final class LeaderCore implements QueueLog {
         return true;
     }
 
-    /** Epochs up to here may be those of another cluster, so a purge says nothing about their unknown ids. */
-    public void epochBase(long base) {
-        log.epochBase(base);
+    /** While the vhost has a copy in another cluster, a purge says nothing about unknown ids. */
+    public void copiedWhile(BooleanSupplier condition) {
+        log.copiedWhile(condition);
+    }
+
+    /** Settles a message that no replica can read. A passive cluster sets its copy aside. */
+    public void dropCorrupt(MessageId id) {
+        log.dropCorrupt(id);
     }
 
     /** Takes the settings of a changed policy or configuration. */

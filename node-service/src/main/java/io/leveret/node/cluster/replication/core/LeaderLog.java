@@ -6,6 +6,7 @@ import io.leveret.node.broker.queue.QueueEvent;
 import io.leveret.node.broker.queue.QueueLog;
 import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -19,8 +20,9 @@ final class LeaderLog implements QueueLog {
     private final ReplicaState state;
     private final InSyncSet inSync;
     private final LeaderOutput output;
+    private final RunSet corrupt = new RunSet();
     private Consumer<TailEvent> watcher = event -> {};
-    private long epochBase;
+    private BooleanSupplier isCopied = () -> false;
     private long index;
     private MessageId committed = MessageId.ZERO;
     private MessageId durable = MessageId.ZERO;
@@ -61,10 +63,10 @@ final class LeaderLog implements QueueLog {
         MessageId id = nextId();
         if (event instanceof QueueEvent.Purged purged) {
             RunSet kept = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
-            if (epochBase > 0) {
+            if (isCopied.getAsBoolean()) {
                 // Another cluster may have the only copies of these.
-                kept.addAll(RunSet.range(MessageId.ZERO, new MessageId(Math.min(epochBase, epoch), 0))
-                        .minus(state.known()));
+                kept.addAll(
+                        RunSet.range(MessageId.ZERO, new MessageId(epoch, 0)).minus(state.known()));
             }
             put(new ReplicaRecord.Purged(id, purged, kept));
         } else {
@@ -90,8 +92,19 @@ final class LeaderLog implements QueueLog {
         watcher.accept(state.tail().getLast());
     }
 
-    void epochBase(long base) {
-        epochBase = base;
+    void copiedWhile(BooleanSupplier condition) {
+        isCopied = condition;
+    }
+
+    /** Settles a message that no replica can read. */
+    void dropCorrupt(MessageId id) {
+        corrupt.add(id);
+        settleElsewhere(RunSet.of(id));
+    }
+
+    /** The messages that this leader has lost so. */
+    RunSet corrupt() {
+        return corrupt;
     }
 
     /** Shows each further event, once it is applied. */

@@ -149,6 +149,11 @@ final class QueueCopy {
         }
     }
 
+    /** Whether a removal waits that was heard of at this time or later. */
+    boolean hasRemovalsSince(long millis) {
+        return removals.stream().anyMatch(each -> each.heardAt >= millis);
+    }
+
     /** The put with the removals that were heard of before this time; null if there are none. */
     CopyCall.@Nullable Put removalsBefore(long millis) {
         RunSet ids = new RunSet();

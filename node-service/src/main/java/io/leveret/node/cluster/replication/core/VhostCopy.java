@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,42 +16,71 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the queues of a vhost in rounds: see docs/internals/replication.md, "Passive clusters". A removal waits until every
- * queue has what was published before it. Otherwise a failover could lose a message that has just moved from one queue to
- * another, such as a dead letter. Pure; one thread. Bound: one {@link QueueCopy} for each queue, and one round of messages.
+ * Copies the queues of a vhost in rounds: see docs/internals/replication.md, "Passive clusters". The removal of a message or a
+ * definition waits until every queue has what was published before it. Otherwise a failover could lose a message that has just
+ * moved from one queue to another, such as a dead letter. Pure; one thread. Bound: one {@link QueueCopy} for each queue, and
+ * one round of messages.
  */
 public final class VhostCopy {
     /** Bounds the size of a request. */
     private static final int COMPARISONS_MAX = 128;
 
-    /** A queue that fails for longer no longer holds up the removals of the others. */
+    /** A queue that fails for longer holds up only the removals that may be dead letters, so that the copy does not fill up. */
     private static final long FAILING_MILLIS_MAX = 30_000;
 
     /** The two clusters. The calls block, and return one answer for each call, in their order. */
     public interface Sites {
-        /** Also makes the definitions here equal to those there. */
-        Polled askActive(List<CopyCall.To> calls) throws IOException;
+        /** Also brings the {@link Definitions} up to date, and adds the new ones here. */
+        List<CopyAnswer> askActive(List<CopyCall.To> calls) throws IOException;
 
         List<CopyAnswer> askPassive(List<CopyCall.To> calls) throws IOException;
 
-        /** Stores messages of the copy for an operator. @param isLastingOnly as in {@link CopyCall.Read} */
-        void setAside(String queue, RunSet ids, boolean isLastingOnly) throws IOException;
+        /** Stores messages of the copy for an operator. */
+        void setAside(String queue, RunSet ids) throws IOException;
     }
 
-    /** @param queues all that the active vhost has now */
-    public record Polled(Set<String> queues, List<CopyAnswer> answers) {}
+    /** Those of the active vhost at its last answer, and how far the passive one has followed. */
+    public interface Definitions {
+        Set<String> queues();
+
+        /** Whether the copy of this queue cannot begin before a removal, such as that of a former queue of this name. */
+        boolean isBlocked(String queue);
+
+        boolean isDeadLettering(String queue);
+
+        /** The round that brought the next removals; {@link Long#MAX_VALUE} if none wait. */
+        long removalsHeardAt(long now);
+
+        /** Whether a queue that waits for its deletion dead-letters. */
+        boolean isDeletingDeadLetterSource();
+
+        /** Makes those removals. */
+        void remove() throws IOException;
+
+        /** All changes before this time are made; 0 if unknown. */
+        long untilMillis(long now);
+    }
+
+    /** The copy of a queue that the active vhost has lacked since this round is no further than this until it is deleted. */
+    private record Gone(long heardAt, long untilMillis) {}
 
     private final Sites sites;
+    private final Definitions definitions;
     private final LongSupplier sessions;
     private final Map<String, QueueCopy> queues = new TreeMap<>();
+    private final Map<String, Gone> gone = new HashMap<>();
 
-    /** When the list of queues was asked for. */
-    private long listedAt;
+    /** A queue that is new to this object has had no changes before this time that the copy lacks. */
+    private long definedUntil;
 
-    private boolean isComplete;
+    /** The last round in which a removal has not waited, so that a message may be in neither of its queues; 0 once that is over. */
+    private long overtakenAt;
+
     private long now;
     private long copied;
 
@@ -59,13 +89,15 @@ public final class VhostCopy {
      * @param earlier what the last object for this vhost has found
      * @param sessions gives numbers that no other link uses
      */
-    public VhostCopy(Sites sites, long untilMillis, List<CopyProgress> earlier, LongSupplier sessions) {
+    public VhostCopy(
+            Sites sites, Definitions definitions, long untilMillis, List<CopyProgress> earlier, LongSupplier sessions) {
         earlier.forEach(each ->
                 queues.put(each.queue(), new QueueCopy(each.queue(), untilMillis, each.completeTo(), sessions)));
         this.sites = sites;
+        this.definitions = definitions;
         this.sessions = sessions;
-        this.listedAt = untilMillis;
-        this.isComplete = untilMillis != 0;
+
+        this.definedUntil = untilMillis;
     }
 
     /**
@@ -79,22 +111,71 @@ public final class VhostCopy {
         askPassive(due, QueueCopy::survey, (queue, answer) -> queue.surveyed(answer, now));
 
         Map<QueueCopy, CopyCall> questions = calls(due, QueueCopy::question);
-        Polled polled = sites.askActive(addressed(questions));
-        queues.keySet().retainAll(polled.queues);
-        polled.queues.forEach(
-                each -> queues.computeIfAbsent(each, name -> new QueueCopy(name, listedAt, MessageId.ZERO, sessions)));
-        listedAt = now;
-
-        Iterator<CopyAnswer> answers = polled.answers.iterator();
+        Iterator<CopyAnswer> answers = sites.askActive(addressed(questions)).iterator();
+        list();
         askPassive(questions.keySet(), queue -> put(queue, answers.next()), this::stored);
+        remove(isShortOfRoom);
+    }
 
-        long addedUntil = queues.values().stream()
-                .filter(each -> !isShortOfRoom && !each.isFailingSince(now - FAILING_MILLIS_MAX))
+    private void list() {
+        for (QueueCopy each : queues.values()) {
+            if (!definitions.queues().contains(each.name)) {
+                gone.put(each.name, new Gone(now, each.progress().untilMillis()));
+            }
+        }
+        queues.keySet().retainAll(definitions.queues());
+        for (String name : definitions.queues()) {
+            QueueCopy known = queues.get(name);
+            if (known == null || definitions.isBlocked(name)) {
+                Gone former = gone.remove(name);
+                long until = known != null
+                        ? known.progress().untilMillis()
+                        : former != null ? former.untilMillis : definedUntil;
+                queues.put(name, new QueueCopy(name, until, MessageId.ZERO, sessions));
+            }
+        }
+    }
+
+    private void remove(boolean isShortOfRoom) throws IOException {
+        long added = addedUntil(each -> true);
+        long addedByWorking = addedUntil(this::isWorking);
+        overtakenAt = added > overtakenAt ? 0 : overtakenAt;
+        askPassive(
+                queues.values(),
+                queue -> {
+                    long before = isShortOfRoom ? Long.MAX_VALUE : addedByWorking;
+                    if (before > added && queue.hasRemovalsSince(added) && definitions.isDeadLettering(queue.name)) {
+                        overtakenAt = isShortOfRoom ? now : overtakenAt;
+                        return queue.removalsBefore(isShortOfRoom ? before : added);
+                    }
+                    return queue.removalsBefore(before);
+                },
+                this::stored);
+
+        long heardAt = definitions.removalsHeardAt(now);
+        boolean isStrict = definitions.isDeletingDeadLetterSource();
+        boolean isDue =
+                heardAt < addedUntil(each -> !definitions.isBlocked(each.name) && (isStrict || isWorking(each)));
+        if (isDue || (isShortOfRoom && heardAt <= now)) {
+            // A client may have moved messages into a blocked queue.
+            boolean isEarly = (!isDue && isStrict) || queues.keySet().stream().anyMatch(definitions::isBlocked);
+            overtakenAt = isEarly ? now : overtakenAt;
+            definitions.remove();
+        }
+        definedUntil = Math.max(definedUntil, definitions.untilMillis(now));
+        gone.values().removeIf(each -> each.heardAt <= definedUntil);
+    }
+
+    private boolean isWorking(QueueCopy queue) {
+        return !queue.isFailingSince(now - FAILING_MILLIS_MAX);
+    }
+
+    private long addedUntil(Predicate<QueueCopy> which) {
+        return queues.values().stream()
+                .filter(which)
                 .mapToLong(QueueCopy::addedUntil)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        askPassive(queues.values(), queue -> queue.removalsBefore(addedUntil), this::stored);
-        isComplete |= untilMillis() != 0;
     }
 
     /** Those that have waited longest come first. A large message is finished before others begin, to bound the memory. */
@@ -103,6 +184,7 @@ public final class VhostCopy {
         List<QueueCopy> due = new ArrayList<>();
         int comparisons = 0;
         for (QueueCopy each : queues.values().stream()
+                .filter(queue -> !definitions.isBlocked(queue.name))
                 .sorted(Comparator.comparingLong(queue -> queue.servedAt))
                 .toList()) {
             if (isAnyLarge ? each.isInLargeMessage() : !each.isComparing() || comparisons++ < COMPARISONS_MAX) {
@@ -113,7 +195,7 @@ public final class VhostCopy {
     }
 
     private @Nullable CopyCall put(QueueCopy queue, CopyAnswer answer) {
-        if (!queues.containsKey(queue.name)) {
+        if (queues.get(queue.name) != queue) {
             return null;
         } else if (answer instanceof CopyAnswer.Batch batch && !queue.isComparing()) {
             return queue.pulled(batch, now);
@@ -124,11 +206,11 @@ public final class VhostCopy {
         return null;
     }
 
-    /** An unknown message may be the only one left, unless it was deleted with its queue while this side was following. */
+    /** An unknown message may be the only one left. */
     private boolean isSetAside(QueueCopy queue, CopyAnswer.Compared compared) {
         try {
-            if (!compared.unknown().isEmpty() && !(isComplete && compared.isOfFormerQueue())) {
-                sites.setAside(queue.name, compared.unknown(), isComplete);
+            if (!compared.unknown().isEmpty()) {
+                sites.setAside(queue.name, compared.unknown());
             }
             return true;
         } catch (IOException e) {
@@ -173,9 +255,21 @@ public final class VhostCopy {
 
     /** {@link CopyProgress#untilMillis} of the whole vhost. */
     public long untilMillis() {
-        return queues.values().stream()
-                .mapToLong(each -> each.progress().untilMillis())
-                .reduce(listedAt, Math::min);
+        return LongStream.concat(
+                        queues.values().stream()
+                                .mapToLong(each -> each.progress().untilMillis()),
+                        gone.values().stream().mapToLong(Gone::untilMillis))
+                .reduce(overtakenAt == 0 ? definedUntil : 0, Math::min);
+    }
+
+    /** When the last round began. */
+    public long roundMillis() {
+        return now;
+    }
+
+    /** Whether the last round has left the definitions equal. */
+    public boolean isDefined() {
+        return definedUntil == now;
     }
 
     public List<CopyProgress> progress() {
@@ -189,7 +283,7 @@ public final class VhostCopy {
 
     /** Whether the next round should begin at once. */
     public boolean isBehind() {
-        return queues.values().stream().anyMatch(QueueCopy::isBehind);
+        return queues.values().stream().anyMatch(each -> each.isBehind() && !definitions.isBlocked(each.name));
     }
 
     /** The queues whose copy is not exact, or that are not at rest in this mode or a stricter one. */

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The order of changes across queues. The simulation has only one. */
+/** The order of changes across queues. */
 class VhostCopyTest {
     private static final MessageId ID = new MessageId(1, 1);
 
@@ -26,19 +26,20 @@ class VhostCopyTest {
 
     private final Set<String> queues = new HashSet<>(Set.of("source", "target"));
     private final List<String> changes = new ArrayList<>();
-    private final VhostCopy copy = new VhostCopy(new Script(), 0, List.of(), () -> 1);
+    private final Set<String> deadLettering = new HashSet<>();
+    private final VhostCopy copy =
+            new VhostCopy(new Script(), new FixedDefinitions(queues, deadLettering), 0, List.of(), () -> 1);
     private long now = 1_000;
 
     private final class Script implements VhostCopy.Sites {
         @Override
-        public VhostCopy.Polled askActive(List<CopyCall.To> calls) {
-            return new VhostCopy.Polled(
-                    Set.copyOf(queues), calls.stream().map(this::answer).toList());
+        public List<CopyAnswer> askActive(List<CopyCall.To> calls) {
+            return calls.stream().map(this::answer).toList();
         }
 
         private CopyAnswer answer(CopyCall.To to) {
             CopyAnswer usual = to.call() instanceof CopyCall.Compare
-                    ? new CopyAnswer.Compared(MessageId.ZERO, new RunSet(), new RunSet(), new RunSet(), false)
+                    ? new CopyAnswer.Compared(MessageId.ZERO, new RunSet(), new RunSet(), new RunSet())
                     : batch(List.of(), new RunSet());
             return Objects.requireNonNullElse(news.remove(to.queue()), usual);
         }
@@ -60,7 +61,7 @@ class VhostCopyTest {
         }
 
         @Override
-        public void setAside(String queue, RunSet ids, boolean isLastingOnly) {
+        public void setAside(String queue, RunSet ids) {
             changes.add("set aside");
         }
     }
@@ -139,18 +140,43 @@ class VhostCopyTest {
     }
 
     @Test
-    void anUnknownMessageIsSetAsideUnlessItsQueueWasDeclaredAgain() throws IOException {
-        for (boolean isOfFormerQueue : List.of(true, false)) {
-            news.put("target", new CopyAnswer.Ended());
-            rounds(1);
-            news.put(
-                    "target",
-                    new CopyAnswer.Compared(
-                            MessageId.ZERO, new RunSet(), RunSet.of(ID), new RunSet(), isOfFormerQueue));
+    void anUnknownMessageIsSetAsideBeforeItIsRemoved() throws IOException {
+        news.put("target", new CopyAnswer.Ended());
+        rounds(1);
+        news.put("target", new CopyAnswer.Compared(MessageId.ZERO, new RunSet(), RunSet.of(ID), new RunSet()));
+
+        rounds(1);
+
+        assertThat(changes).containsExactly("set aside", "removed from target");
+    }
+
+    @Test
+    void aDeadLetterWaitsForAFailingQueueHoweverLongItTakes() throws IOException {
+        deadLettering.add("source");
+        for (int round = 0; round < 400; round++) {
+            news.put("target", new CopyAnswer.Refused("it has no leader"));
             rounds(1);
         }
+        assertThat(changes).isEmpty();
 
-        assertThat(changes).containsExactly("removed from target", "set aside", "removed from target");
+        rounds(2);
+
+        assertThat(changes).containsExactly("removed from source");
+    }
+
+    @Test
+    void aDeadLetterThatLeavesDuringAnAlarmMakesTheCopyIncomplete() throws IOException {
+        deadLettering.add("source");
+        MessageId next = new MessageId(1, 2);
+        CopyAnswer.Counts counts = new CopyAnswer.Counts(1, 1, QueueMode.SERVING);
+        news.put("target", new CopyAnswer.Batch(List.of(), new RunSet(), new RunSet(), ID, next, counts));
+
+        copy.round(++now, true);
+
+        assertThat(changes).containsExactly("removed from source");
+        assertThat(copy.untilMillis()).isZero();
+        rounds(1);
+        assertThat(copy.untilMillis()).isEqualTo(now);
     }
 
     @Test

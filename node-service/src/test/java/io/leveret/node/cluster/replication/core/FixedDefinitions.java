@@ -1,0 +1,36 @@
+package io.leveret.node.cluster.replication.core;
+
+import java.util.Set;
+
+/** Definitions that are always equal in both clusters. */
+public record FixedDefinitions(Set<String> queues, Set<String> deadLettering) implements VhostCopy.Definitions {
+    @Override
+    public boolean isBlocked(String queue) {
+        return false;
+    }
+
+    @Override
+    public boolean isDeadLettering(String queue) {
+        return deadLettering.contains(queue);
+    }
+
+    @Override
+    public long removalsHeardAt(long now) {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isDeletingDeadLetterSource() {
+        return false;
+    }
+
+    @Override
+    public void remove() {
+        throw new IllegalStateException("no removal waits");
+    }
+
+    @Override
+    public long untilMillis(long now) {
+        return now;
+    }
+}
