@@ -264,6 +264,44 @@ class BrokenLineTest {
                     "addedUntil",
                     5));
 
+    private static final List<Line> PAIR_LINES = List.of(
+            new Line(
+                    "a lost queue counts as deleted",
+                    "passive/QueueEnds.java",
+                    " && isOnPurpose && before.leader() != null",
+                    "",
+                    1),
+            new Line(
+                    "a deletion covers what was lost before it",
+                    "passive/Evidence.java",
+                    "!inDoubt.contains(end.queue())",
+                    "true",
+                    1),
+            new Line(
+                    "a purge covers what was lost before it",
+                    CORE + "LeaderLog.java",
+                    "isCopied.getAsBoolean()",
+                    "false",
+                    1),
+            new Line(
+                    "only the revision tells of a roll-back",
+                    "passive/Site.java",
+                    "!marks().includes(passive.history())",
+                    "false",
+                    1),
+            new Line(
+                    "a queue is deleted before earlier messages arrive",
+                    CORE + "VhostCopy.java",
+                    "isDue || (isShortOfRoom &&",
+                    "isDue || (true &&",
+                    1),
+            new Line(
+                    "the lag leaves definitions out",
+                    CORE + "VhostCopy.java",
+                    "definitions.untilMillis(now)",
+                    "now",
+                    1));
+
     @TempDir
     Path folder;
 
@@ -280,6 +318,11 @@ class BrokenLineTest {
     @TestFactory
     Stream<DynamicTest> theSimulationOfTwoClustersNotices() {
         return SITE_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofSites")));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theSimulationOfSeveralQueuesNotices() {
+        return PAIR_LINES.stream().map(line -> DynamicTest.dynamicTest(line.loss(), () -> check(line, "ofPair")));
     }
 
     /** @param simulation a method of {@link SeedRun} */
@@ -307,6 +350,7 @@ class BrokenLineTest {
         return switch (simulation) {
             case "ofCluster" -> SeedRun.ofCluster(seed);
             case "ofJournal" -> SeedRun.ofJournal(seed);
+            case "ofPair" -> SeedRun.ofPair(seed);
             default -> SeedRun.ofSites(seed);
         };
     }

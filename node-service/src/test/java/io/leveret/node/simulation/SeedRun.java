@@ -1,6 +1,7 @@
 package io.leveret.node.simulation;
 
 import io.leveret.node.cluster.replication.core.Seams;
+import io.leveret.node.passive.SimulatedPair;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,11 @@ public final class SeedRun {
     /** Runs {@link SimulatedSites}. @return what failed, or null */
     public static @Nullable String ofSites(long seed) {
         return failure(() -> new SimulatedSites(seed, false).run());
+    }
+
+    /** Runs {@link SimulatedPair}. @return what failed, or null */
+    public static @Nullable String ofPair(long seed) {
+        return failure(() -> SimulatedPair.run(seed, false));
     }
 
     private static @Nullable String failure(Runnable run) {

@@ -2,9 +2,12 @@ package io.leveret.node.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.passive.SimulatedPair;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link SimulatedSites}, with the properties of {@link ClusterSimulationTest}. */
+/** Runs {@link SimulatedSites} and {@link SimulatedPair}, with the properties of {@link ClusterSimulationTest}. */
 class SitesSimulationTest {
     private static final Seeds SEEDS = new Seeds(SitesSimulationTest.class, "sim", 60);
 
@@ -22,6 +25,22 @@ class SitesSimulationTest {
         if (!SEEDS.isTraced()) {
             assertThat(promises).isPositive();
             assertThat(onlyThere).isPositive();
+        }
+    }
+
+    @Test
+    void theCopyOfSeveralQueuesKeepsWhatTheActiveSiteLosesAndTellsItsLag() {
+        Map<String, Integer> coverage = new TreeMap<>();
+        for (long seed : SEEDS.all()) {
+            SEEDS.run(seed, each -> SimulatedPair.run(each, SEEDS.isTraced()))
+                    .coverage
+                    .forEach((event, count) -> coverage.merge(event, count, Integer::sum));
+        }
+        System.out.println(SEEDS.all().size() + " seeds: " + coverage);
+        if (!SEEDS.isTraced()) {
+            assertThat(coverage)
+                    .containsKeys("lags checked", "empty disks", "forgotten nodes", "roll-backs", "stops")
+                    .doesNotContainValue(0);
         }
     }
 

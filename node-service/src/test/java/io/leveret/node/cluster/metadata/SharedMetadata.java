@@ -20,11 +20,21 @@ import org.jspecify.annotations.Nullable;
 /** The metadata of several nodes in one JVM. There is one log in memory, and each node applies it on its own thread. */
 public final class SharedMetadata {
     private final List<Node> nodes = new ArrayList<>();
-    private ClusterImage image = ClusterImage.EMPTY;
-    private long index = 100;
+    private ClusterImage image;
+    private long index;
     private volatile @Nullable NodeName leader;
 
     private record Entry(ClusterImage image, ClusterDelta delta) {}
+
+    public SharedMetadata() {
+        this(ClusterImage.EMPTY);
+    }
+
+    /** A log that goes on from this image. */
+    public SharedMetadata(ClusterImage start) {
+        image = start;
+        index = Math.max(100, start.index());
+    }
 
     /** The store of one node. A node that restarts gets a new store, with the same storeId. */
     public synchronized Node node(NodeName name, long boot, UUID storeId) {
