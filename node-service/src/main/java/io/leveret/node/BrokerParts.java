@@ -206,6 +206,7 @@ final class BrokerParts {
                 base.store(),
                 new CopyCalls(base.config().nodeName(), base.replicas(), base.transport(), loop, checksums)::ask,
                 base.setAside(),
+                pool,
                 () -> clients.connections().alarm(),
                 loop,
                 base.clock(),

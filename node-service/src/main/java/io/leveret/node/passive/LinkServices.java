@@ -6,6 +6,7 @@ import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.replication.CopyCalls;
 import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.cluster.replication.core.CopyCall;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
@@ -24,6 +25,7 @@ public record LinkServices(
         MetadataStore store,
         Leaders leaders,
         SetAside setAside,
+        MessagePool memory,
         Supplier<@Nullable String> alarm,
         SerialExecutor timers,
         NodeClock clock,

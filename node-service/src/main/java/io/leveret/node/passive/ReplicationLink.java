@@ -6,6 +6,7 @@ import io.leveret.node.cluster.replication.core.CopyProgress;
 import io.leveret.node.cluster.replication.core.VhostCopy;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.Containment;
+import io.leveret.node.runtime.MessagePool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,13 @@ final class ReplicationLink {
     /** Release 0.3.0 logs a warning for each attempt. */
     private static final long CONVERSION_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A full round brings about 2 MiB from each active node. They are in memory as bytes, and decoded. */
+    private static final long ROUND_BYTES = 12 << 20;
+
+    private static final long MEMORY_WAIT_SHOWN_MILLIS = 5_000;
+
     private final LocalVhost local;
+    private final MessagePool.Share memory;
     private final Switchover switchover;
     private final BlockingThread thread = new BlockingThread("replication-link", this::broken);
     private volatile LinkStatus status = LinkStatus.NONE;
@@ -42,6 +49,7 @@ final class ReplicationLink {
 
     ReplicationLink(LocalVhost local) {
         this.local = local;
+        this.memory = local.node().memory().share(MessagePool.Use.JOBS);
         this.switchover = new Switchover(local);
     }
 
@@ -53,6 +61,7 @@ final class ReplicationLink {
     void stop() {
         isStopped = true;
         thread.execute(this::disconnect);
+        thread.execute(memory::close);
         thread.close();
     }
 
@@ -83,6 +92,8 @@ final class ReplicationLink {
                     });
         } catch (IOException e) {
             failed(String.valueOf(e.getMessage()));
+        } finally {
+            memory.releaseAll();
         }
     }
 
@@ -95,6 +106,10 @@ final class ReplicationLink {
             disconnect();
         }
         LinkRun open = run == null ? connect(current) : run;
+        // A link that keeps up needs little, and must not wait for those that copy a backlog.
+        if (open.copy().isBehind() && !memory.tryTake(ROUND_BYTES)) {
+            return awaitMemory();
+        }
         open.round();
         VhostCopy copy = open.copy();
         List<CopyProgress> queues = copy.progress();
@@ -115,6 +130,14 @@ final class ReplicationLink {
         boolean isHurried =
                 (copy.isBehind() && !open.isAlarmed()) || (switchover.waitingFor() != null && open.fault() == null);
         return isHurried ? HURRIED_NANOS : PAUSE_NANOS + PAUSE_NANOS_PER_QUEUE * queues.size();
+    }
+
+    private long awaitMemory() {
+        if (local.node().clock().currentTimeMillis() - status.atMillis() > MEMORY_WAIT_SHOWN_MILLIS) {
+            status = status.failed(
+                    "moves, restores and other links hold the memory for the backlog. Wait for them, or raise -Xmx");
+        }
+        return PAUSE_NANOS;
     }
 
     private LinkRun connect(Replication current) throws LinkException {

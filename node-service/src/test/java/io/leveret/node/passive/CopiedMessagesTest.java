@@ -9,6 +9,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.QueueName;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.testing.ErrorLines;
 import java.time.Duration;
 import java.util.Arrays;
@@ -48,6 +49,28 @@ class CopiedMessagesTest extends TwoClusters {
         assertThat(again.getBody()).isEqualTo(unacked.getBody());
         assertThat(again.getEnvelope().isRedeliver()).isTrue();
         assertThat(takeAll(second, "backlog")).isEqualTo(numbers(10_000, 10_012));
+    }
+
+    @Test
+    void aBacklogWaitsForMemory() throws Exception {
+        Channel active = channel(first);
+        declare(active, "backlog", Map.of());
+        for (int i = 0; i < 20; i++) {
+            active.basicPublish("", "backlog", MessageProperties.PERSISTENT_BASIC, new byte[500_000]);
+        }
+        active.waitForConfirmsOrDie(SOON.toMillis());
+        MessagePool pool = second.scope().memory();
+
+        try (MessagePool.Share overdrawn = pool.share(MessagePool.Use.JOBS);
+                MessagePool.Share other = pool.share(MessagePool.Use.JOBS)) {
+            overdrawn.take(pool.limit(MessagePool.Use.JOBS));
+            other.take(pool.limit(MessagePool.Use.JOBS));
+            ok(second, "PUT", "/standby/$", "{" + uris(first) + "}");
+            awaitReason(second, "hold the memory for the backlog");
+        }
+
+        caughtUp(second);
+        assertThat(length(second, "backlog")).isEqualTo(20);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.replication.core.CopyAnswer;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.ManualExecutor;
+import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.setaside.SetAside;
 import io.leveret.node.setaside.SetAsideQueue;
@@ -150,7 +151,8 @@ public final class SimulatedPair implements ActiveSide, Randomness {
             });
             return CompletableFuture.completedFuture(answers);
         };
-        return new LinkServices(site.store(), leaders, setAside, () -> null, clock, clock, this);
+        return new LinkServices(
+                site.store(), leaders, setAside, new MessagePool(() -> 0), () -> null, clock, clock, this);
     }
 
     private void step() {
