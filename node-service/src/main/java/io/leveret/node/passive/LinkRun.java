@@ -53,9 +53,10 @@ final class LinkRun implements VhostCopy.Sites {
         if (pair.isEmpty()) {
             site = other.ask(new LinkRequest.Attach()).site();
             DefinitionFollower.clear(local);
+            // An empty copy has nothing in doubt.
             pair = change((current, image) -> current.with(site.pair())
-                            .with(Replication.Copied.NOTHING)
-                            .with(current.history().unmarked()))
+                            .with(site.copiedUntil(0))
+                            .with(current.history().unmarked().checkedUpTo(site.index())))
                     .pair()
                     .id();
         }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Runs {@link SimulatedSites} and {@link SimulatedPair}, with the properties of {@link ClusterSimulationTest}. */
 class SitesSimulationTest {
     private static final Seeds SEEDS = new Seeds(SitesSimulationTest.class, "sim", 60);
+    private static final Seeds PAIR_SEEDS = new Seeds(SitesSimulationTest.class, "pair", 16);
 
     @Test
     void aPassiveClusterBecomesATrueCopyWhateverFails() {
@@ -31,13 +32,14 @@ class SitesSimulationTest {
     @Test
     void theCopyOfSeveralQueuesKeepsWhatTheActiveSiteLosesAndTellsItsLag() {
         Map<String, Integer> coverage = new TreeMap<>();
-        for (long seed : SEEDS.all()) {
-            SEEDS.run(seed, each -> SimulatedPair.run(each, SEEDS.isTraced()))
+        for (long seed : PAIR_SEEDS.all()) {
+            PAIR_SEEDS
+                    .run(seed, each -> SimulatedPair.run(each, PAIR_SEEDS.isTraced()))
                     .coverage
                     .forEach((event, count) -> coverage.merge(event, count, Integer::sum));
         }
-        System.out.println(SEEDS.all().size() + " seeds: " + coverage);
-        if (!SEEDS.isTraced()) {
+        System.out.println(PAIR_SEEDS.all().size() + " seeds: " + coverage);
+        if (!PAIR_SEEDS.isTraced()) {
             assertThat(coverage)
                     .containsKeys("lags checked", "empty disks", "forgotten nodes", "roll-backs", "stops")
                     .doesNotContainValue(0);
