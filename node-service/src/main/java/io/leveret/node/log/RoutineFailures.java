@@ -16,6 +16,8 @@ final class RoutineFailures extends TurboFilter {
     private static final List<Routine> ALL = List.of(
             // The Raft leader has reached a node that is starting or stopping, and retries.
             new Routine("org.apache.ratis.server", "ServerNotReadyException"),
+            // The Raft leader has resent entries while the first attempt still ran. The second is refused, and retried.
+            new Routine("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
             // The caller has timed out, or its node is down.
             new Routine("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
             // In a partition Hazelcast refuses requests from members that it has removed. They merge again later.

@@ -27,6 +27,8 @@ class RoutineFailuresTest {
 
         ratis.error("{}: Failed appendEntries* {}", "a", "heartbeat", starting);
         ratis.error("without arguments", starting);
+        ratis.error(
+                "resent", new IllegalStateException("a@group-SegmentedRaftLog: Already running a method by Thread"));
         ratis.error("disk", new IOException("No space left on device"));
         context.getLogger("io.leveret.node").error("ours", starting);
         root.setLevel(Level.DEBUG);

@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -50,8 +51,17 @@ public final class Json {
     }
 
     /** Writes while it converts: lists may be long. */
-    static void write(Object body, OutputStream out) {
-        MAPPER.writeValue(out, body);
+    static void write(Object body, OutputStream out) throws IOException {
+        try {
+            MAPPER.writeValue(out, body);
+        } catch (JacksonException e) {
+            for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+                if (cause instanceof IOException ofSocket) {
+                    throw ofSocket;
+                }
+            }
+            throw e;
+        }
     }
 
     public static byte[] bytes(Object body) {
