@@ -112,6 +112,20 @@ class ActiveLossesTest extends TwoClusters {
     }
 
     @Test
+    void theMarksOfAnAbandonedHistoryDoNotCountInTheNextOne() throws Exception {
+        withCopyOf("q", true);
+        History abandoned = History.NONE.markedBy(replication(second).history().follower(), 1_000);
+        setBack(History.NONE);
+        awaitReason(second, "older than the copy here");
+        ok(second, "PUT", "/standby/$", "{" + uris(first) + ",'force':true}");
+        caughtUp(second);
+
+        setBack(abandoned);
+
+        awaitReason(second, "older than the copy here");
+    }
+
+    @Test
     void anActiveSideWithAnEarlierRevisionIsNotFollowed() throws Exception {
         withCopyOf("q", true);
 

@@ -282,19 +282,19 @@ class BrokenLineTest {
                     CORE + "LeaderLog.java",
                     "isCopied.getAsBoolean()",
                     "false",
-                    6),
+                    9),
             new Line(
                     "only the revision tells of a roll-back",
                     "passive/Site.java",
                     "!marks().includes(passive.history())",
                     "false",
-                    11),
+                    6),
             new Line(
                     "a queue is deleted before earlier messages arrive",
                     CORE + "VhostCopy.java",
                     "isDue || (isShortOfRoom &&",
                     "isDue || (true &&",
-                    10),
+                    17),
             new Line(
                     "the lag leaves definitions out",
                     CORE + "VhostCopy.java",

@@ -51,8 +51,8 @@ public record History(String follower, long mark, long checkedIndex, boolean isP
         return new History(follower, mark, checkedIndex, true, marks);
     }
 
-    /** For a vhost that begins to copy another history. */
+    /** For a vhost that begins to copy another history. It takes a new name, because the former history has marks of the old one. */
     public History unmarked() {
-        return new History(follower, 0, 0, false, marks);
+        return new History("", 0, 0, false, marks);
     }
 }
