@@ -17,7 +17,8 @@ import java.util.Map;
  */
 public final class Training {
     private static final byte[] ANSWER = """
-            [{"name": "a", "running": true, "messages": 1, "rate": 0.5, "tags": [], "definition": {"a": null}}]""".getBytes(StandardCharsets.UTF_8);
+            [{"name": "a", "running": true, "messages": 1, "rate": 0.5, "tags": [], "ports": [],
+              "definition": {"a": null}}]""".getBytes(StandardCharsets.UTF_8);
 
     private static final List<String> COMMANDS = List.of(
             "-q ping",
