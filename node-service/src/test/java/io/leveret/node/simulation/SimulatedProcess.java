@@ -78,11 +78,17 @@ final class SimulatedProcess {
     private static int countOf(SimulatedNode node, SimulatedDisk.Stream stream, ReplicaState state) {
         List<byte[]> records = node.disk.records(stream);
         String difference = null;
+        int longest = -1;
         for (int count = records.size(); count >= node.disk.synced(stream); count--) {
             difference = node.cluster.checks.differenceAfterRestart(node, stream, state, count);
-            if (difference == null) {
+            // A lost record may have done no more than make purged ids known. A merge can bring those back.
+            if (difference == null && node.cluster.seams.knowsTheSame(state, records.subList(0, count))) {
                 return count;
             }
+            longest = difference == null ? Math.max(longest, count) : longest;
+        }
+        if (longest >= 0) {
+            return longest;
         }
         throw new Violation("I9 replica " + stream + " of node " + node.number + " lacks some of "
                 + node.disk.synced(stream) + " durable records, or has others: " + difference);

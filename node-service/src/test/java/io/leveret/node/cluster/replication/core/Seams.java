@@ -206,6 +206,11 @@ public final class Seams {
                 : is + ", by its records " + should;
     }
 
+    /** Whether these records lead to exactly the ids that the replica knows, also those that a purge covers. */
+    public boolean knowsTheSame(ReplicaState found, List<byte[]> records) {
+        return recover(null, 0, records).known().equals(found.known());
+    }
+
     /** The messages with all that is the same on every replica. */
     public static String messages(ReplicaState state) {
         StringBuilder messages = new StringBuilder();
