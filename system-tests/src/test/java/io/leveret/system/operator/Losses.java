@@ -19,7 +19,8 @@ final class Losses {
     private final IntPredicate wasApart;
     private final Set<String> destroyed = new HashSet<>();
     private final Set<String> replicated = new HashSet<>();
-    private final Set<String> deletedQueues = new HashSet<>();
+    private final Set<String> rescued = new HashSet<>();
+ private final Set<String> deletedQueues = new HashSet<>();
 
     /** @param wasApart whether a node may have served a cluster of its own */
     Losses(History history, IntPredicate wasApart) {
@@ -40,7 +41,17 @@ final class Losses {
     void mirrorsAreInSync() {
         history.answered(History.Answer.ACK).stream()
                 .filter(each -> Kind.of(each.queue).mirrorsInSync() > 0)
-                .forEach(each -> replicated.add(each.value));
+                .forEach(this::replicated);
+    }
+
+    /** The message has a copy that no single disk takes with it. */
+    void replicated(Publish publish) {
+        replicated.add(publish.value);
+    }
+
+    /** The messages with these bodies have come from the second site. */
+    void rescued(Set<String> bodies) {
+        rescued.addAll(bodies);
     }
 
     /** The queue may be missing from now on. That excuses none of its messages. */
@@ -59,7 +70,7 @@ final class Losses {
 
     /** The confirmed messages that have not come yet, and must. */
     List<Publish> owed() {
-        return history.undelivered().stream().filter(each -> !isExcused(each)).toList();
+        return history.undelivered().stream().filter(each -> !isExcused(each) && !rescued.contains(body(each))).toList();
     }
 
     long excused() {

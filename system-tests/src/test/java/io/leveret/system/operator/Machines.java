@@ -1,5 +1,7 @@
 package io.leveret.system.operator;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Lab;
 import java.io.IOException;
@@ -42,6 +44,7 @@ final class Machines implements AutoCloseable {
     private final Formation formation;
     private final Lab lab;
     private final Cluster cluster;
+ private @Nullable SecondSite secondSite;
     private final List<String> steps = new ArrayList<>();
     /** The nodes that the operator has started, and not stopped since. */
     private final Set<Integer> wanted = new HashSet<>();
@@ -59,6 +62,16 @@ final class Machines implements AutoCloseable {
 
     Cluster cluster() {
         return cluster;
+    }
+
+    /** Starts a passive cluster that follows this one. */
+    void addSecondSite() throws IOException, InterruptedException {
+        secondSite = new SecondSite(this);
+        secondSite.follow();
+    }
+
+    Optional<SecondSite> secondSite() {
+        return Optional.ofNullable(secondSite);
     }
 
     Formation formation() {
@@ -192,6 +205,9 @@ final class Machines implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException, InterruptedException {
         wanted.clear();
+ if (secondSite != null) {
+ secondSite.close();
+ }
         cluster.close();
         lab.close();
     }

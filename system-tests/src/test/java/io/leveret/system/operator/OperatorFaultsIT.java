@@ -61,6 +61,11 @@ class OperatorFaultsIT {
         }
     }
 
+    /** Whether a passive cluster follows. */
+    boolean isPaired() {
+        return false;
+    }
+
     private static OperatorFault fault(long seed) {
         return FAULTS.get(Math.floorMod(seed - 1, FAULTS.size()));
     }
@@ -78,7 +83,7 @@ class OperatorFaultsIT {
     Stream<DynamicTest> noAccidentCostsAMessageOrSplitsTheCluster() {
         TestPlan build = TestPlan.ofThisBuild();
         return LongStream.range(SEED, SEED + ROUNDS)
-                .filter(seed -> build.includesFault(OperatorFaultsIT.class, fault(seed)))
+                .filter(seed -> isPaired() || build.includesFault(OperatorFaultsIT.class, fault(seed)))
                 .boxed()
                 // Rounds with the same formation share a cluster.
                 .sorted(Comparator.comparing(OperatorFaultsIT::formation))
@@ -109,7 +114,7 @@ class OperatorFaultsIT {
                                 String.join("\n", problems), running.cluster().folder());
             }
             System.out.println(report);
-            Files.writeString(Files.createDirectories(REPORTS).resolve("operator-" + seed + ".txt"), report);
+            Files.writeString(Files.createDirectories(REPORTS).resolve((isPaired() ? "paired-" : "operator-") + seed + ".txt"), report);
             if (!isGood) {
                 fail(report);
             }
@@ -138,7 +143,10 @@ class OperatorFaultsIT {
                 .asString();
         // The first command of a build writes its archive of classes, which must not delay a round.
         started.cluster().ctl(1, "ping");
-        started.takeSteps();
+        if (isPaired()) {
+ started.addSecondSite();
+ }
+ started.takeSteps();
         return started;
     }
 }

@@ -68,8 +68,10 @@ final class OperatorRound {
                 problems.addAll(scene.losses().problems());
             }
             machines.says("all messages have come");
-            compareDefinitions();
-            clear();
+            awaitSecondSite();
+ compareDefinitions();
+ clear();
+ awaitSecondSite();
         } catch (AssertionError | ConditionTimeoutException | TerminalFailureException | IOException e) {
             problems.add(e instanceof IOException ? e.toString() : String.valueOf(e.getMessage()));
             keepStatus();
@@ -79,6 +81,7 @@ final class OperatorRound {
             watch.close();
         }
         problems.addAll(watch.problems());
+ machines.secondSite().ifPresent(site -> problems.addAll(site.takeProblems()));
         return problems;
     }
 
@@ -103,7 +106,7 @@ final class OperatorRound {
                         scene.history().confirmed(),
                         scene.losses().excused(),
                         scene.restored(),
-                        scene.history().repeated());
+                        scene.history().repeated()) + machines.secondSite().map(SecondSite::takeFigures).orElse("");
     }
 
     private void prepare() throws Exception {
@@ -138,6 +141,7 @@ final class OperatorRound {
         });
         scene.awaitInSync();
         scene.losses().mirrorsAreInSync();
+ awaitSecondSite();
         binder.scheduleWithFixedDelay(this::bind, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -180,6 +184,12 @@ final class OperatorRound {
         publishers.forEach(LoadPublisher::stopPublishing);
         scene.await("all publishes are answered", () -> publishers.stream().allMatch(LoadPublisher::isAnswered));
         scene.awaitInSync();
+        awaitSecondSite();
+        scene.noteSecondCopies();
+    }
+
+    private void awaitSecondSite() {
+        machines.secondSite().ifPresent(site -> site.awaitEqual(scene));
     }
 
     private void drain() throws Exception {

@@ -298,7 +298,22 @@ final class OperatorScene {
                 restored += ctl(node, "restore_set_aside", "--all") ? count : 0;
             }
         }
+        SecondSite site = machines.secondSite().orElse(null);
+        if (site != null) {
+            losses.rescued(site.rescue());
+        }
         return isNothing;
+    }
+
+    /** What has reached the second site must outlive any disk of this one, unless the operator has deleted its queue. */
+    void noteSecondCopies() throws IOException {
+        SecondSite site = machines.secondSite().orElse(null);
+        if (site != null) {
+            Set<String> received = site.received();
+            history.answered(History.Answer.ACK).stream()
+                    .filter(each -> !deletedQueues.contains(each.queue) && received.contains(Losses.body(each)))
+                    .forEach(losses::replicated);
+        }
     }
 
     /** Brings the messages of the node's former cluster to where they outlive its folder: to mirrors, or to a consumer. */
@@ -369,7 +384,8 @@ final class OperatorScene {
 
     /** Excuses the messages that are in this folder, or were in a queue that the operator has deleted, and on no other disk. */
     void noteDestruction(Path folder) throws IOException {
-        Set<String> only = Folders.bodies(folder);
+        noteSecondCopies();
+ Set<String> only = Folders.bodies(folder);
         history.answered(History.Answer.ACK).stream()
                 .filter(each -> deletedQueues.contains(each.queue))
                 .forEach(each -> only.add(Losses.body(each)));
