@@ -28,17 +28,22 @@ final class VerifiedSites implements CopyVerifier.Sites, AutoCloseable {
 
     static VerifiedSites connect(LocalVhost local, ReplicationLinks links, Runnable pause) throws LinkException {
         Replication own = local.upToDate().definitions().replication(local.name());
-        OtherCluster other =
-                OtherCluster.connect(own.source(), local.name(), 0, local.node().clock());
-        try {
-            if (!other.ask(new LinkRequest.Hello()).site().pair().isSame(own.pair())) {
-                throw new LinkException("the other cluster is not the one that this vhost was copied from, has lost"
-                        + " its data, or has not been copied yet. Nothing was compared: see 'standby status'");
+        for (int first = 0; ; first++) {
+            OtherCluster other = OtherCluster.connect(
+                    own.source(), local.name(), first, local.node().clock());
+            try {
+                if (!other.ask(new LinkRequest.Hello()).site().pair().isSame(own.pair())) {
+                    throw new LinkException("the other cluster is not the one that this vhost was copied from, has lost"
+                            + " its data, or has not been copied yet. Nothing was compared: see 'standby status'");
+                }
+                return new VerifiedSites(local, links, pause, other);
+            } catch (LinkException e) {
+                other.close();
+                // One node may be cut off from its cluster, or may have left it.
+                if (first + 1 >= own.source().size()) {
+                    throw e;
+                }
             }
-            return new VerifiedSites(local, links, pause, other);
-        } catch (LinkException e) {
-            other.close();
-            throw e;
         }
     }
 

@@ -62,7 +62,7 @@ final class CopyFeed {
         Comparison compared = Comparison.of(state, there.from(), there.to(), there.live());
         RunSet settled = compared.drop().intersection(compared.known()).minus(log.corrupt());
         RunSet unknown = compared.drop().minus(settled);
-        if (!unknown.isEmpty() && log.placement().isMerging()) {
+        if (!unknown.isEmpty() && log.unmerged().stream().anyMatch(ReplicaSet.Replica::isLive)) {
             return new CopyAnswer.Refused("it lacks messages that a replica may still bring back");
         }
         limit = compared.to().min(committedAtStart);

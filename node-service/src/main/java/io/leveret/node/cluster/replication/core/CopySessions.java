@@ -123,7 +123,7 @@ public final class CopySessions {
             // A switchover must not leave the messages of an abandoned replica behind.
             boolean isStill = core.isQuiet()
                     && !queue.hasDeadLettersAtRisk()
-                    && !(mode.get() == QueueMode.PAUSED && log.placement().hasAbandoned());
+                    && (mode.get() != QueueMode.PAUSED || log.unmerged().isEmpty());
             then.accept(
                     isEnded || feed.isOver()
                             ? new CopyAnswer.Ended()

@@ -117,6 +117,17 @@ final class LeaderLog implements QueueLog {
         return inSync.placement();
     }
 
+    /**
+     * The abandoned replicas that have yet to bring their messages. A replica stays abandoned after that until it is
+     * synchronised, which may wait for an operator.
+     */
+    List<ReplicaSet.Replica> unmerged() {
+        return placement().replicas().stream()
+                .filter(ReplicaSet.Replica::isAbandoned)
+                .filter(each -> inSync.streams().stream().noneMatch(session -> session.node() == each.node()))
+                .toList();
+    }
+
     /** Settles messages that another replica knows to be settled. */
     void settleElsewhere(RunSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.SETTLED_ELSEWHERE));

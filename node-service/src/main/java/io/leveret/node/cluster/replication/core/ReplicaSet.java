@@ -63,11 +63,6 @@ public record ReplicaSet(
         return replicas.stream().anyMatch(Replica::isAbandoned);
     }
 
-    /** Whether an abandoned replica is live, and so about to bring its messages. */
-    boolean isMerging() {
-        return replicas.stream().anyMatch(each -> each.isAbandoned() && each.isLive());
-    }
-
     /** Whether every replica is in sync and none is abandoned. */
     boolean isWhole() {
         return replicas.stream().allMatch(each -> each.isInSync() && !each.isAbandoned());

@@ -34,6 +34,25 @@ class LeaderCoreTest {
     }
 
     @Test
+    void aPassiveCopyWaitsForTheMergeOfAnAbandonedReplicaButNotForItsManualSync() {
+        LeaderFixture it = new LeaderFixture(LeaderFixture.manualSync(), Rules.ALL);
+        it.publish(1, false);
+        List<ReplicaSet.Replica> replicas =
+                List.of(it.placement.replica(1), new ReplicaSet.Replica(2, 1, true, 1, false, true));
+        it.apply(new ReplicaSet(1, 5, 1, 2, true, 5, replicas, it.placement.boots()));
+        RunSet lost = RunSet.range(4, 1, 1);
+        CopyAnswer.Held copy = new CopyAnswer.Held(MessageId.ZERO, lost.last(), lost, true, QueueMode.PASSIVE);
+        it.hello(2, 1, MessageId.ZERO);
+        assertThat(new CopyFeed(it.core.log()).compare(copy)).isInstanceOf(CopyAnswer.Refused.class);
+
+        it.heldNothing(2, 1, it.state.end());
+
+        assertThat(new CopyFeed(it.core.log()).compare(copy))
+                .isInstanceOfSatisfying(
+                        CopyAnswer.Compared.class, each -> assertThat(each.unknown()).isEqualTo(lost));
+    }
+
+    @Test
     void aPersistentMessageWaitsForEveryDisk() {
         LeaderFixture it = leader(2);
         it.hello(2, 1, MessageId.ZERO);
