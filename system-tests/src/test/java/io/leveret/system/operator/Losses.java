@@ -20,7 +20,7 @@ final class Losses {
     private final Set<String> destroyed = new HashSet<>();
     private final Set<String> replicated = new HashSet<>();
     private final Set<String> rescued = new HashSet<>();
- private final Set<String> deletedQueues = new HashSet<>();
+    private final Set<String> deletedQueues = new HashSet<>();
 
     /** @param wasApart whether a node may have served a cluster of its own */
     Losses(History history, IntPredicate wasApart) {
@@ -70,7 +70,9 @@ final class Losses {
 
     /** The confirmed messages that have not come yet, and must. */
     List<Publish> owed() {
-        return history.undelivered().stream().filter(each -> !isExcused(each) && !rescued.contains(body(each))).toList();
+        return history.undelivered().stream()
+                .filter(each -> !isExcused(each) && !rescued.contains(body(each)))
+                .toList();
     }
 
     long excused() {

@@ -1,7 +1,5 @@
 package io.leveret.system.operator;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Lab;
 import java.io.IOException;
@@ -14,9 +12,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The processes and the network of three nodes, which an operator and a {@link Mishap} change at the same time. It writes
@@ -44,7 +44,7 @@ final class Machines implements AutoCloseable {
     private final Formation formation;
     private final Lab lab;
     private final Cluster cluster;
- private @Nullable SecondSite secondSite;
+    private @Nullable SecondSite secondSite;
     private final List<String> steps = new ArrayList<>();
     /** The nodes that the operator has started, and not stopped since. */
     private final Set<Integer> wanted = new HashSet<>();
@@ -205,9 +205,9 @@ final class Machines implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException, InterruptedException {
         wanted.clear();
- if (secondSite != null) {
- secondSite.close();
- }
+        if (secondSite != null) {
+            secondSite.close();
+        }
         cluster.close();
         lab.close();
     }

@@ -114,7 +114,9 @@ class OperatorFaultsIT {
                                 String.join("\n", problems), running.cluster().folder());
             }
             System.out.println(report);
-            Files.writeString(Files.createDirectories(REPORTS).resolve((isPaired() ? "paired-" : "operator-") + seed + ".txt"), report);
+            Files.writeString(
+                    Files.createDirectories(REPORTS).resolve((isPaired() ? "paired-" : "operator-") + seed + ".txt"),
+                    report);
             if (!isGood) {
                 fail(report);
             }
@@ -144,9 +146,9 @@ class OperatorFaultsIT {
         // The first command of a build writes its archive of classes, which must not delay a round.
         started.cluster().ctl(1, "ping");
         if (isPaired()) {
- started.addSecondSite();
- }
- started.takeSteps();
+            started.addSecondSite();
+        }
+        started.takeSteps();
         return started;
     }
 }

@@ -69,9 +69,9 @@ final class OperatorRound {
             }
             machines.says("all messages have come");
             awaitSecondSite();
- compareDefinitions();
- clear();
- awaitSecondSite();
+            compareDefinitions();
+            clear();
+            awaitSecondSite();
         } catch (AssertionError | ConditionTimeoutException | TerminalFailureException | IOException e) {
             problems.add(e instanceof IOException ? e.toString() : String.valueOf(e.getMessage()));
             keepStatus();
@@ -81,7 +81,7 @@ final class OperatorRound {
             watch.close();
         }
         problems.addAll(watch.problems());
- machines.secondSite().ifPresent(site -> problems.addAll(site.takeProblems()));
+        machines.secondSite().ifPresent(site -> problems.addAll(site.takeProblems()));
         return problems;
     }
 
@@ -102,11 +102,12 @@ final class OperatorRound {
 
     String figures() {
         return "%d messages confirmed, %d destroyed by the operator, %d restored after they were set aside, %d repeated"
-                .formatted(
-                        scene.history().confirmed(),
-                        scene.losses().excused(),
-                        scene.restored(),
-                        scene.history().repeated()) + machines.secondSite().map(SecondSite::takeFigures).orElse("");
+                        .formatted(
+                                scene.history().confirmed(),
+                                scene.losses().excused(),
+                                scene.restored(),
+                                scene.history().repeated())
+                + machines.secondSite().map(SecondSite::takeFigures).orElse("");
     }
 
     private void prepare() throws Exception {
@@ -141,7 +142,7 @@ final class OperatorRound {
         });
         scene.awaitInSync();
         scene.losses().mirrorsAreInSync();
- awaitSecondSite();
+        awaitSecondSite();
         binder.scheduleWithFixedDelay(this::bind, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 

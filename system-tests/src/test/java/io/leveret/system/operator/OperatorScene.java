@@ -385,7 +385,7 @@ final class OperatorScene {
     /** Excuses the messages that are in this folder, or were in a queue that the operator has deleted, and on no other disk. */
     void noteDestruction(Path folder) throws IOException {
         noteSecondCopies();
- Set<String> only = Folders.bodies(folder);
+        Set<String> only = Folders.bodies(folder);
         history.answered(History.Answer.ACK).stream()
                 .filter(each -> deletedQueues.contains(each.queue))
                 .forEach(each -> only.add(Losses.body(each)));

@@ -1,26 +1,27 @@
 package io.leveret.system.operator;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.rabbitmq.client.Channel;
-import io.leveret.system.harness.Cluster;
-import java.util.stream.Collectors;
-import java.util.concurrent.ConcurrentSkipListSet;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
-import io.leveret.system.harness.ControlApi;
-import java.util.concurrent.Executors;
 import com.rabbitmq.client.GetResponse;
-import java.util.HashSet;
+import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.ControlApi;
 import java.io.IOException;
-import tools.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.Set;
-import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A passive cluster of one node that follows the {@link Machines}. While it is watched, a thread of its own runs one verification

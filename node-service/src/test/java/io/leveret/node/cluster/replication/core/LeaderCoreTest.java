@@ -49,7 +49,8 @@ class LeaderCoreTest {
 
         assertThat(new CopyFeed(it.core.log()).compare(copy))
                 .isInstanceOfSatisfying(
-                        CopyAnswer.Compared.class, each -> assertThat(each.unknown()).isEqualTo(lost));
+                        CopyAnswer.Compared.class,
+                        each -> assertThat(each.unknown()).isEqualTo(lost));
     }
 
     @Test
