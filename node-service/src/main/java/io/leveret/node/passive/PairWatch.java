@@ -117,7 +117,9 @@ final class PairWatch {
     private void report(OtherCluster active, Replication own) throws LinkException {
         StandbyView.Link state = link.get();
         if (state != null) {
-            new PairClient(active).report(report(own, state.state(), state.lagMillis(), state.reason()));
+            // Its advice is for this cluster, and is shown in the other one.
+            String reason = state.reason() == null ? null : "on the follower: " + state.reason();
+            new PairClient(active).report(report(own, state.state(), state.lagMillis(), reason));
         }
         Site site = active.ask(new LinkRequest.Hello()).site();
         if (site.role() != Replication.Role.PASSIVE && site.pair().isSame(own.pair())) {

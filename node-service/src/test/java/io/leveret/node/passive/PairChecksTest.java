@@ -119,7 +119,8 @@ class PairChecksTest extends TwoClusters {
             assertThat(queue.path("missing").asInt()).isEqualTo(3);
             assertThat(queue.path("reason").asString()).contains("alarm");
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(followers(first)).contains("terminated", "alarm"));
+                    .untilAsserted(
+                            () -> assertThat(followers(first)).contains("terminated", "on the follower: ", "alarm"));
         } finally {
             second.connections().unblock();
         }
