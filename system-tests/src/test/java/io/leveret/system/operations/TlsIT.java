@@ -10,7 +10,6 @@ import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.leveret.system.harness.Cluster;
-import io.leveret.testing.ErrorLines;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
@@ -201,14 +200,14 @@ class TlsIT {
 
     @Test
     void newCertificatesApplyToNewConnections() throws Exception {
-        ErrorLines.expect("SSL reload error");
+
         try (Connection old = factory(null).newConnection()) {
             write(certificate("CN=second"));
             Awaitility.await().until(TlsIT::serverSubject, "CN=second"::equals);
             Files.writeString(files.resolve("server.pem"), "not a certificate");
             Awaitility.await("the node has seen it")
                     .until(() -> Files.readString(cluster.folder().resolve("rabbit1.log"))
-                            .contains("SSL reload error"));
+                            .contains("the TLS files have changed but cannot be used"));
             assertThat(serverSubject()).isEqualTo("CN=second");
             write(certificate("CN=third"));
             Awaitility.await().until(TlsIT::serverSubject, "CN=third"::equals);
