@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the connection is not read while it waits for that. Used on the connection's event loop.
  *
  * <p>A body cannot wait while another has its memory and is incomplete, because the frames of that one come over the same
- * socket. Bodies up to {@link #USUAL_BODY_BYTES} are never refused while they have {@link #USUAL_BYTES_MAX} together.
+ * socket. Only the first large one can, for the overdraft. Bodies up to {@link #USUAL_BODY_BYTES} are never refused while they have {@link #USUAL_BYTES_MAX} together.
  */
 public final class IncomingBodies {
     static final int USUAL_BODY_BYTES = 1 << 20;
@@ -26,6 +26,8 @@ public final class IncomingBodies {
     private @Nullable Claim waiting;
     /** The granted claims that are not released. */
     private int incomplete;
+
+    private int largeIncomplete;
 
     private long usualBytes;
 
@@ -97,7 +99,7 @@ public final class IncomingBodies {
         }
 
         void ask() {
-            if (incomplete == 0) {
+            if (incomplete == 0 || (!isUsual && largeIncomplete == 0 && !share.isOverdrawn())) {
                 if (share.claim(bytes, () -> executor.execute(this::grantedLater))) {
                     granted();
                 } else {
@@ -122,6 +124,7 @@ public final class IncomingBodies {
             } else {
                 isGranted = true;
                 incomplete++;
+                largeIncomplete += isUsual ? 0 : 1;
                 listener.bodyGranted();
             }
         }
@@ -157,6 +160,7 @@ public final class IncomingBodies {
             usualBytes -= isUsual ? bytes : 0;
             if (isGranted) {
                 incomplete--;
+                largeIncomplete -= isUsual ? 0 : 1;
                 window.received(bytes);
             } else if (waiting == this && share.withdraw()) {
                 endWait();

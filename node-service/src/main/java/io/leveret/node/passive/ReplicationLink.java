@@ -10,6 +10,7 @@ import io.leveret.node.runtime.MessagePool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +43,9 @@ final class ReplicationLink {
     private volatile boolean isStopped;
     private @Nullable OtherCluster other;
     private @Nullable LinkRun run;
+    /** Of the memory for the next round. */
+    private @Nullable CompletableFuture<Void> grant;
+
     private long movedBefore;
     private int failures;
     private long yieldedRevision;
@@ -61,7 +65,7 @@ final class ReplicationLink {
     void stop() {
         isStopped = true;
         thread.execute(this::disconnect);
-        thread.execute(memory::close);
+
         thread.close();
     }
 
@@ -92,8 +96,6 @@ final class ReplicationLink {
                     });
         } catch (IOException e) {
             failed(String.valueOf(e.getMessage()));
-        } finally {
-            memory.releaseAll();
         }
     }
 
@@ -106,11 +108,13 @@ final class ReplicationLink {
             disconnect();
         }
         LinkRun open = run == null ? connect(current) : run;
-        // A link that keeps up needs little, and must not wait for those that copy a backlog.
-        if (open.copy().isBehind() && !memory.tryTake(ROUND_BYTES)) {
+        // A link that keeps up needs little, and a switchover blocks publishers: neither waits for those that copy a
+        // backlog.
+        if (open.copy().isBehind() && switchover.waitingFor() == null && !hasMemory()) {
             return awaitMemory();
         }
         open.round();
+        releaseMemory();
         VhostCopy copy = open.copy();
         List<CopyProgress> queues = copy.progress();
         if (failures > 0) {
@@ -132,12 +136,28 @@ final class ReplicationLink {
         return isHurried ? HURRIED_NANOS : PAUSE_NANOS + PAUSE_NANOS_PER_QUEUE * queues.size();
     }
 
+    private boolean hasMemory() {
+        if (grant == null) {
+            CompletableFuture<Void> claim = new CompletableFuture<>();
+            grant = memory.claim(ROUND_BYTES, () -> claim.complete(null))
+                    ? CompletableFuture.completedFuture(null)
+                    : claim;
+        }
+        return grant.isDone();
+    }
+
+    private void releaseMemory() {
+        grant = null;
+        memory.withdraw();
+        memory.releaseAll();
+    }
+
     private long awaitMemory() {
         if (local.node().clock().currentTimeMillis() - status.atMillis() > MEMORY_WAIT_SHOWN_MILLIS) {
             status = status.failed(
                     "moves, restores and other links hold the memory for the backlog. Wait for them, or raise -Xmx");
         }
-        return PAUSE_NANOS;
+        return HURRIED_NANOS;
     }
 
     private LinkRun connect(Replication current) throws LinkException {
@@ -193,6 +213,7 @@ final class ReplicationLink {
     }
 
     private void disconnect() {
+        releaseMemory();
         LinkRun ended = run;
         OtherCluster connection = other;
         run = null;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A {@link Use} may have only a part of what the other uses leave.
  *   <li>Half of that is kept for holders that hold nothing, and a holder gets at most as much as it leaves free.
  *   <li>A holder with nothing always gets a small message. For any other that does not fit, each use has one
- *       <em>overdraft</em>, which goes to the holder that has waited longest. So every size passes.
+ *       <em>overdraft</em>, which goes to the claim that has waited longest. So every size passes.
  * </ul>
  *
  * <p>Any thread. Bound: the pool, one message for each use, and a small one for each holder.
@@ -165,12 +165,13 @@ public final class MessagePool {
         }
 
         /**
-         * Takes the bytes now, or as soon as they fit.
+         * Takes the bytes now, or as soon as they fit. A claim may get the overdraft also while its holder has other bytes.
          *
          * @param later runs like a method of {@link Holder} when they are taken, unless the answer is true
          */
         public boolean claim(long bytes, Runnable later) {
             synchronized (MessagePool.this) {
+                whenGranted = later;
                 boolean isTaken = tryTake(bytes);
                 whenGranted = isTaken ? null : later;
                 return isTaken;
@@ -209,7 +210,7 @@ public final class MessagePool {
                 if (isClosed) {
                     return;
                 }
-                if (bytes > SMALL_BYTES && mayOverdraw() && !fitsWithin(bytes)) {
+                if ((bytes > SMALL_BYTES || own > 0) && mayOverdraw() && !fitsWithin(bytes)) {
                     account.overdrawn = this;
                     overdraft = bytes;
                     account.used -= bytes;
@@ -233,6 +234,12 @@ public final class MessagePool {
                 if (!waiting.isEmpty()) {
                     List.copyOf(waiting).forEach(Share::wake);
                 }
+            }
+        }
+
+        public boolean isOverdrawn() {
+            synchronized (MessagePool.this) {
+                return overdraft > 0;
             }
         }
 
@@ -272,7 +279,7 @@ public final class MessagePool {
         }
 
         private boolean mayOverdraw() {
-            return own == 0 && account.overdrawn == null;
+            return (own == 0 || whenGranted != null) && account.overdrawn == null;
         }
 
         /** @param bytes 0: it waits no more */
@@ -293,11 +300,12 @@ public final class MessagePool {
             long bytes = wanted;
             Runnable granted = whenGranted;
             if (bytes > 0 && fits(bytes)) {
-                withdraw();
+                want(0);
                 if (granted == null) {
                     holder.room();
                 } else {
                     take(bytes);
+                    whenGranted = null;
                     granted.run();
                 }
             }

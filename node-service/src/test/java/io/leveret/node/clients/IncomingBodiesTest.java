@@ -80,6 +80,17 @@ class IncomingBodiesTest {
     }
 
     @Test
+    void aLargeBodyWaitsNeitherForAStuckQueueNorForAnotherChannel() {
+        Connection connection = new Connection();
+        connection.window.add(100_000);
+        connection.announce("usual", MIB);
+
+        connection.announce("large", HUGE);
+
+        assertThat(heard).containsExactly("usual granted", "large granted");
+    }
+
+    @Test
     void aStalledClientStopsNoOther() {
         new Connection().announce("stalled", HUGE);
 
