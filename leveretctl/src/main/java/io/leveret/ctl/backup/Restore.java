@@ -67,6 +67,12 @@ public final class Restore {
         for (QueueRestore queue : queues) {
             if (queue.isComplete() && !queue.isTemporary()) {
                 fill(queue, definitions);
+            } else if (queue.isComplete() && !queue.hasEnded()) {
+                queue.fill(folder);
+                if (queue.hasEnded()) {
+                    call.warn(
+                            "The " + queue + " is gone again: it expired, was auto-deleted, or was lost in a restart");
+                }
             }
         }
         requireComplete(queues);

@@ -193,6 +193,24 @@ class UpkeepVerbsTest extends CtlTest {
     }
 
     @Test
+    void aTemporaryQueueThatEndsOnceItIsFilledIsNamed() throws IOException {
+        answers.put("GET /definitions", """
+                200 {"queues":[{"vhost":"/","name":"q","auto_delete":true}]}""");
+        backup();
+        answers.put(WRITE, "200 {\"restored\":1,\"held\":0}");
+        afterRequest = () -> {
+            if (requests.stream().filter(each -> each.startsWith(WRITE)).count() == 2) {
+                answers.put(WRITE, "410");
+            }
+        };
+
+        Run run = restore();
+
+        assertThat(run.out()).contains("Restored 1 messages");
+        assertThat(run.err()).contains("queue 'q' in vhost '/' is gone again");
+    }
+
+    @Test
     void aQueueThatKeepsExpiringIsLeftOutWithAWarning() throws IOException {
         answers.put("GET /definitions", """
                 200 {"queues":[{"vhost":"/","name":"q","arguments":{"x-expires":1}}]}""");
