@@ -6,9 +6,13 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyMatchers;
+import io.leveret.node.broker.definitions.VhostSettings;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.replication.core.VhostCopy;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -142,7 +146,7 @@ final class DefinitionFollower implements VhostCopy.Definitions {
         additionRefusal = Stream.of(
                         local.define(userChanges(users)),
                         local.define(byAccess.getOrDefault(true, List.of())),
-                        local.define(wanted.additions(here(), users)),
+                        local.define(additions(users)),
                         local.define(userDeletions(users)))
                 .flatMap(Optional::stream)
                 .findFirst()
@@ -157,6 +161,20 @@ final class DefinitionFollower implements VhostCopy.Definitions {
                 .filter(each -> !removals.isEmpty() && (doomed.contains(each) || !queuesHere.contains(each)))
                 .collect(Collectors.toSet());
         removalRefusal = removals.isEmpty() ? null : removalRefusal;
+    }
+
+    /** Nodes of release 1.0.0 would drop the federation name, so it waits for the flag of this cluster. */
+    private List<DefinitionChange> additions(Set<UserName> users) {
+        List<DefinitionChange> additions = new ArrayList<>(wanted.additions(here(), users));
+        if (!new FeatureFlags(local.node().store().cluster()).isEnabled(Feature.STANDBY_VERIFY)) {
+            VhostSettings theirs = wanted.image().vhostSettings(local.name());
+            VhostSettings known = new VhostSettings(theirs.isTraced(), theirs.defaultQueueType());
+            if (additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)
+                    && !known.equals(here().vhostSettings(local.name()))) {
+                additions.add(new DefinitionChange.SetVhostSettings(local.name(), known));
+            }
+        }
+        return additions;
     }
 
     @Override

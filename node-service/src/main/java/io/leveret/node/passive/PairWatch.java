@@ -122,7 +122,8 @@ final class PairWatch {
             new PairClient(active).report(report(own, state.state(), state.lagMillis(), reason));
         }
         Site site = active.ask(new LinkRequest.Hello()).site();
-        if (site.role() != Replication.Role.PASSIVE && site.pair().isSame(own.pair())) {
+        // Consumers of another history must not end a queue whose messages exist only here.
+        if (site.role() != Replication.Role.PASSIVE && site.fault(own) == null) {
             QueueInspector.copyConsumed(local, active);
         }
     }

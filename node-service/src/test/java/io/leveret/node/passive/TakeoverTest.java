@@ -10,6 +10,8 @@ import io.leveret.node.ControlFixture;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Replication;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.runtime.SystemClock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -147,6 +149,28 @@ class TakeoverTest extends TwoClusters {
 
         awaitInbox(first, load.get());
         assertThat(queues(second)).containsExactlyInAnyOrder("inbox", "federation: events -> test");
+    }
+
+    @Test
+    void aClusterThatIsNotWhollyUpgradedStoresNoFederationName(@TempDir Path folder) throws Exception {
+        VhostName name = new VhostName(vhost);
+        try (ControlFixture mixed = new ControlFixture(folder, Map.of())) {
+            mixed.define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
+            follow(mixed, first);
+            await().atMost(SOON)
+                    .until(() ->
+                            first.scope().store().image().vhostSettings(name).federationName() != null);
+            caughtUp(mixed);
+            assertThat(mixed.scope().store().image().vhostSettings(name).federationName())
+                    .isNull();
+
+            mixed.define(FeatureFlags.enabling(Feature.STANDBY_VERIFY.flag()));
+
+            await().atMost(SOON)
+                    .until(() ->
+                            mixed.scope().store().image().vhostSettings(name).federationName() != null);
+            ok(mixed, "DELETE", "/vhosts/$", "");
+        }
     }
 
     @Test
