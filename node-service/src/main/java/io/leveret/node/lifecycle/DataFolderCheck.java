@@ -1,5 +1,6 @@
 package io.leveret.node.lifecycle;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -143,7 +144,7 @@ public final class DataFolderCheck {
                 }
             }
             if (verdict == VoteAdmission.OPEN && !isCalledByOlderRelease) {
-                entry.pause(List.of("a majority: " + (voters / 2 + 1) + " of " + roster.names()));
+                entry.pause(List.of("a majority: " + Majority.of(voters) + " of " + roster.names()));
                 continue;
             }
             enoughSince = enoughSince == null ? clock.nanoTime() : enoughSince;

@@ -1,5 +1,6 @@
 package io.leveret.node.lifecycle;
 
+import io.leveret.model.Majority;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
@@ -136,7 +137,7 @@ public final class MemberStatus {
     }
 
     private String majority() {
-        return "a majority: " + (roles.voters().size() / 2 + 1) + " of " + roles.voters();
+        return "a majority: " + Majority.of(roles.voters().size()) + " of " + roles.voters();
     }
 
     private List<String> whileRunning() {

@@ -1,5 +1,6 @@
 package io.leveret.node.lifecycle;
 
+import io.leveret.model.Majority;
 import io.leveret.node.cluster.progress.PeerOpinion;
 import io.leveret.node.cluster.progress.PeerOpinion.State;
 import io.leveret.node.cluster.progress.ProgressMark;
@@ -29,7 +30,7 @@ enum VoteAdmission {
                 .map(each -> by(each, generation, own))
                 .min(Comparator.naturalOrder())
                 .orElse(OPEN);
-        return byAll == OPEN && 2 * (answers.size() + 1) > voters ? UNOPPOSED : byAll;
+        return byAll == OPEN && answers.size() + 1 >= Majority.of(voters) ? UNOPPOSED : byAll;
     }
 
     boolean isObjection() {

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.discovery;
 
+import io.leveret.model.Majority;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class ClusterSearch {
     }
 
     private boolean isMajorityOf(int nodes) {
-        return 2 * foundersMin > nodes;
+        return foundersMin >= Majority.of(nodes);
     }
 
     /** Takes the answers of one round. Returns the cluster, after which there must be no further round. */

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.progress;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.AppliedEntry;
 import java.util.HashSet;
@@ -49,10 +50,10 @@ final class HistoryComparison {
         long with = voters.stream()
                 .filter(each -> each.equals(self) || (same.contains(each) && !contradicting.contains(each)))
                 .count();
-        if (2 * against > voters.size()) {
+        if (against >= Majority.of(voters.size())) {
             return Verdict.OUTVOTED;
         }
-        if (2 * with > voters.size()) {
+        if (with >= Majority.of(voters.size())) {
             return Verdict.CONFIRMED;
         }
         return against > 0 ? Verdict.DISPUTED : Verdict.OPEN;
