@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Sends proposals to the Raft leader until this node has applied them:
  *
  * <pre>
- * waiting --(below the limit of sent ones)--> sent --(applied here)--> answered
+ * waiting --(the last entry is applied)-----> sent --(applied here)--> answered
  *                                             |  ^--(refused, lost, no leader: again after a pause)
  *                                             '--(deadline)--> failed, outcome unknown
  * </pre>
@@ -55,6 +55,8 @@ final class RaftProposer {
     private static final int GROUP_BYTES = 32 << 10;
 
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
+    /** An entry that takes longer, for example because its leader has gone, holds back no other. */
+    private static final long HOLD_NANOS = Duration.ofMillis(50).toNanos();
     /** Time after which a request without an answer is sent again. */
     private static final long ATTEMPT_NANOS = Duration.ofSeconds(4).toNanos();
 
@@ -66,6 +68,10 @@ final class RaftProposer {
     private final Queue<Pending> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waitingCount = new AtomicInteger();
     private final ConcurrentSkipListMap<Long, Pending> underWay = new ConcurrentSkipListMap<>();
+    /** The proposals of the last entry that was sent. */
+    private List<Pending> lastSent = List.of();
+
+    private long holdUntil;
     private long lastNumber;
     private volatile boolean isClosed;
 
@@ -121,6 +127,9 @@ final class RaftProposer {
      */
     @Nullable
     Long step(long now) {
+        if (holdsBack(now)) {
+            return holdUntil - now;
+        }
         while (underWay.size() < UNDER_WAY_MAX) {
             Pending next = waiting.poll();
             if (next == null) {
@@ -146,6 +155,18 @@ final class RaftProposer {
         });
         attemptInGroups(due, now);
         return underWay.isEmpty() && waiting.isEmpty() ? null : RETRY_NANOS;
+    }
+
+    /**
+     * Group commit: what comes while an entry is under way waits for it, and shares the next one. A lone proposal never waits.
+     */
+    private boolean holdsBack(long now) {
+        return holdUntil - now > 0 && lastSent.stream().anyMatch(each -> !each.answer.isDone());
+    }
+
+    /** Whether a step has proposals to send, once an entry is applied. */
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
     }
 
     private void begin(Pending pending, OpId op) {
@@ -185,6 +206,8 @@ final class RaftProposer {
         RaftPeerId leader = raft.leader();
         group.forEach(each -> each.nextAttempt = now + (leader == null ? RETRY_NANOS : ATTEMPT_NANOS));
         if (leader != null) {
+            lastSent = group;
+            holdUntil = now + HOLD_NANOS;
             raft.write(CommandCodec.group(group.stream().map(each -> each.bytes).toList()), leader)
                     .whenComplete((reply, failure) -> group.forEach(each -> answered(each, reply, now)));
         }
@@ -214,14 +237,16 @@ final class RaftProposer {
         return pending == null ? Definitions.BY_ITSELF : pending.author;
     }
 
-    /** A proposal took effect on this node. */
-    void applied(OpId op, Outcome outcome) {
+    /** A proposal took effect on this node. Returns whether somebody waited for it here. */
+    boolean applied(OpId op, Outcome outcome) {
         if (isOurs(op.node(), op.boot(), op.storeId())) {
             Pending pending = underWay.remove(op.number());
             if (pending != null) {
                 pending.answer.complete(outcome);
+                return true;
             }
         }
+        return false;
     }
 
     /** A whole image was installed. The proposals whose results it contains were applied. */

@@ -286,7 +286,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             }
 
             delta.nodes().stream().filter(each -> next.node(each) == null).forEach(removal::forgotten);
-            return () -> proposer.applied(op, outcome);
+            return () -> {
+                if (proposer.applied(op, outcome) && proposer.hasWaiting()) {
+                    wake();
+                }
+            };
         }
 
         private void show(ClusterDelta delta, ClusterImage next) {

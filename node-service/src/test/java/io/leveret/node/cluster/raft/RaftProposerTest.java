@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftProposerTest {
     private static final int PROPOSALS = 200_000;
     private static final int UNANSWERED = 3;
+    private static final long PAST_HOLD = Duration.ofMillis(100).toNanos();
 
     @TempDir
     Path home;
@@ -53,6 +54,31 @@ class RaftProposerTest {
     }
 
     @Test
+    void proposalsThatComeDuringAnEntryShareTheNextOne() throws Exception {
+        NodeName node = new NodeName("rabbit1@localhost");
+        QuickRaft raft = new QuickRaft();
+        NodeIdentity identity = NodeIdentity.raise(home, new SecureRandomness(), new SystemClock());
+        RaftProposer proposer = new RaftProposer(node, identity, raft, Duration.ofMinutes(1), (command, point) -> {});
+        for (int i = 0; i < 10; i++) {
+            proposer.propose(new ClusterCommand.SetDraining(node, true), "somebody", i);
+            proposer.step(i);
+        }
+        assertThat(raft.written).as("only the first is sent at once").hasSize(1);
+
+        proposer.applied(CommandCodec.decode(raft.written.remove()).op(), Outcome.CREATED);
+        proposer.step(10);
+        assertThat(CommandCodec.ungroup(raft.written.remove())).hasSize(9);
+
+        proposer.propose(new ClusterCommand.SetDraining(node, false), "somebody", 11);
+        assertThat(proposer.step(11)).isLessThan(PAST_HOLD);
+        assertThat(raft.written).isEmpty();
+        proposer.step(PAST_HOLD);
+        assertThat(raft.written)
+                .as("an entry that is stuck holds back no other")
+                .hasSize(1);
+    }
+
+    @Test
     void theLastProposalMayBeAppliedWhileTheNextOneIsSent() throws Exception {
         NodeName node = new NodeName("rabbit1@localhost");
         QuickRaft raft = new QuickRaft();
@@ -68,8 +94,8 @@ class RaftProposerTest {
             });
             Queue<CompletableFuture<Outcome>> answers = new ArrayDeque<>();
             for (int i = 0; i < PROPOSALS; i++) {
-                answers.add(proposer.propose(new ClusterCommand.SetDraining(node, true), "somebody", 0));
-                proposer.step(0);
+                answers.add(proposer.propose(new ClusterCommand.SetDraining(node, true), "somebody", i * PAST_HOLD));
+                proposer.step(i * PAST_HOLD);
                 if (answers.size() > UNANSWERED) {
                     assertThat(answers.remove().get(30, TimeUnit.SECONDS)).isEqualTo(Outcome.CREATED);
                 }
