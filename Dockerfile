@@ -21,7 +21,7 @@ RUN $BUILD && rm -rf ./*/target
 COPY . .
 RUN $BUILD && deploy/docker/lay-out /layers && rm -rf ./*/target
 
-FROM eclipse-temurin:17-jre-noble
+FROM eclipse-temurin:25-jre-noble
 # rabbitmqadmin needs Python.
 RUN command -v python3 \
  || { apt-get update && apt-get install --yes --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*; }

@@ -1,9 +1,5 @@
 package io.leveret.node;
 
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
-import com.rabbitmq.client.MessageProperties;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.settings.RabbitMqSettings;
@@ -25,33 +21,31 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a cluster of two nodes in this process, and sends messages through a mirrored queue. {@code bin/prepare-node}
- * archives the classes that this loads, and a node may warm up with it. The nodes use free ports of the loopback address.
+ * Runs a cluster in this process, and uses it as clients do. {@code bin/prepare-node} caches the classes that this loads and the
+ * profiles that it leaves, and a node may warm up with it. The nodes use free ports of the loopback address.
  */
 public final class Training {
     private static final Logger LOG = LoggerFactory.getLogger(Training.class);
 
-    /** Publisher and consumer, each at the leader or at the mirror. */
-    private static final int ROLES = 4;
+    /** Set for an AOT cache, which needs each step so often that Java compiles it. For a CDS archive once is enough. */
+    private static final String FOR_PROFILES = "leveret.training.profiles";
 
-    private static final int BATCHES = 10;
-    private static final int ACKED_TOGETHER = 10;
+    private static final int PROFILED_MESSAGES = 40_000;
+    private static final int PROFILED_ROUNDS = 120;
+    private static final int NODES = 3;
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORTS_OF_NODE = 6;
-    private static final int BATCH = 200;
-    private static final int BODY_BYTES = 100;
     private static final long SECONDS_MAX = 120;
-    private static final String QUEUE = "training";
     private static final String DEFINITIONS = """
-            {"policies": [{"vhost": "/", "name": "all", "pattern": ".*", "definition": {"ha-mode": "all"}}]}""";
+            {"policies": [{"vhost": "/", "name": "all", "pattern": "^training",
+              "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}]}""";
 
     private Training() {}
 
@@ -61,9 +55,9 @@ public final class Training {
         int status = 0;
         try {
             NodeLog.configure("info", "");
-            run(Path.of(arguments[0]), 1);
+            train(Path.of(arguments[0]), Boolean.getBoolean(FOR_PROFILES));
         } catch (Exception e) {
-            LOG.error("the CDS training run failed", e);
+            LOG.error("the training run failed", e);
             status = 1;
         }
         Runtime.getRuntime().halt(status);
@@ -78,39 +72,50 @@ public final class Training {
             try (CloseStack after = new CloseStack()) {
                 after.add(() -> FileTree.delete(folder));
                 after.add(NodeLog.errorsOnly());
-                run(folder, messages);
+                List<NodeConfig> nodes = configure(folder, 2);
+                start(nodes, after);
+                clients(nodes).stream(messages);
             }
         } catch (Exception e) {
             LOG.warn("JIT warm-up failed, so the first messages will be slower: {}", e.toString());
         }
     }
 
-    private static void run(Path folder, int messages) throws Exception {
-        List<NodeConfig> nodes = configure(folder);
-        try (CloseStack opened = new CloseStack()) {
-            WorkerPool starts = opened.add(new WorkerPool("training", nodes.size(), 1));
-            CompletableFuture.allOf(nodes.stream()
-                            .map(each -> {
-                                ServedNode node = new ServedNode(each);
-                                opened.add(node::abandon);
-                                return CompletableFuture.runAsync(node::boot, starts);
-                            })
-                            .toArray(CompletableFuture[]::new))
-                    .get(SECONDS_MAX, TimeUnit.SECONDS);
-            // Java compiles only the branches that it has seen, so the roles change often.
-            for (int round = 0; round < Math.max(ROLES, messages / (BATCHES * BATCH)); round++) {
-                try (Connection from = connect(nodes.get(round % 2));
-                        Connection to = connect(nodes.get(round / 2 % 2))) {
-                    publishAndConsume(
-                            from.createChannel(), to.createChannel(), messages < BATCHES * BATCH ? 1 : BATCHES);
-                }
-            }
-        }
+    /** Leaves the nodes running, because the process ends next. */
+    private static void train(Path folder, boolean isForProfiles) throws Exception {
+        List<NodeConfig> nodes = configure(folder, NODES);
+        List<ServedNode> running = start(nodes, new CloseStack());
+        TrainingClients clients = clients(nodes);
+        clients.stream(isForProfiles ? PROFILED_MESSAGES : 1);
+        clients.oneAtATime(isForProfiles ? PROFILED_ROUNDS : NODES);
+        clients.failOver(running.get(0)::abandon);
     }
 
-    private static List<NodeConfig> configure(Path folder) throws Exception {
-        Iterator<Integer> ports = freePorts(2 * PORTS_OF_NODE).iterator();
-        List<MemberAddress> members = Stream.of("a@localhost", "b@localhost")
+    private static List<ServedNode> start(List<NodeConfig> nodes, CloseStack opened) throws Exception {
+        WorkerPool starts = opened.add(new WorkerPool("training", nodes.size(), 1));
+        List<ServedNode> running = new ArrayList<>();
+        List<CompletableFuture<?>> boots = new ArrayList<>();
+        for (NodeConfig each : nodes) {
+            ServedNode node = new ServedNode(each);
+            opened.add(node::abandon);
+            running.add(node);
+            boots.add(CompletableFuture.runAsync(node::boot, starts));
+        }
+        CompletableFuture.allOf(boots.toArray(CompletableFuture[]::new)).get(SECONDS_MAX, TimeUnit.SECONDS);
+        return running;
+    }
+
+    private static TrainingClients clients(List<NodeConfig> nodes) {
+        return new TrainingClients(
+                LOOPBACK,
+                nodes.stream().map(each -> each.amqp().port()).toList(),
+                nodes.get(0).firstStart().password());
+    }
+
+    private static List<NodeConfig> configure(Path folder, int count) throws Exception {
+        Iterator<Integer> ports = freePorts(count * PORTS_OF_NODE).iterator();
+        List<MemberAddress> members = Stream.of("a@localhost", "b@localhost", "c@localhost")
+                .limit(count)
                 .map(name -> new MemberAddress(
                         new NodeName(name), LOOPBACK, ports.next(), ports.next(), ports.next(), ports.next()))
                 .toList();
@@ -118,7 +123,7 @@ public final class Training {
         new SecureRandomness().fill(random);
         Map<String, String> settings = new HashMap<>(Map.of(
                 "LEVERET_INITIAL_MEMBERS",
-                members.get(0) + "," + members.get(1),
+                members.stream().map(MemberAddress::toString).collect(Collectors.joining(",")),
                 "LEVERET_SECRET",
                 HexFormat.of().formatHex(random),
                 "LEVERET_DEFAULT_PASS",
@@ -151,46 +156,5 @@ public final class Training {
             }
         }
         return ports;
-    }
-
-    private static Connection connect(NodeConfig node) throws IOException, TimeoutException {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost(LOOPBACK);
-        factory.setPort(node.amqp().port());
-        factory.setPassword(node.firstStart().password());
-        factory.setAutomaticRecoveryEnabled(false);
-        return factory.newConnection();
-    }
-
-    private static void publishAndConsume(Channel publisher, Channel consumer, int batches)
-            throws IOException, TimeoutException, InterruptedException {
-        publisher.queueDeclare(QUEUE, true, false, false, null);
-        publisher.queueBind(QUEUE, "amq.direct", QUEUE);
-        publisher.confirmSelect();
-        consumer.basicQos(BATCH);
-        CountDownLatch delivered = new CountDownLatch(batches * BATCH);
-        consumer.basicConsume(
-                QUEUE,
-                (tag, delivery) -> {
-                    long number = delivery.getEnvelope().getDeliveryTag();
-                    if (number % ACKED_TOGETHER == 0) {
-                        consumer.basicAck(number, true);
-                    }
-                    delivered.countDown();
-                },
-                tag -> {});
-        for (int batch = 0; batch < batches; batch++) {
-            for (int i = 0; i < BATCH; i++) {
-                publisher.basicPublish(
-                        batch % 2 == 0 ? "amq.direct" : "",
-                        QUEUE,
-                        batch == 1 ? MessageProperties.BASIC : MessageProperties.PERSISTENT_BASIC,
-                        new byte[BODY_BYTES + i]);
-            }
-            publisher.waitForConfirmsOrDie(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
-        }
-        if (!delivered.await(SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new TimeoutException("timed out waiting for the warm-up messages");
-        }
     }
 }

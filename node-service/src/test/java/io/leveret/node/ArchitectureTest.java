@@ -92,7 +92,7 @@ class ArchitectureTest {
                             .that(resideInAPackage("io.leveret.node..").and(not(resideInAnyPackage(homes))))
                             // It is a client of its own nodes.
                             .and()
-                            .doNotBelongToAnyOf(Training.class)
+                            .doNotBelongToAnyOf(TrainingClients.class)
                             .should()
                             .dependOnClassesThat(resideInAPackage(row.getKey()))
                             .allowEmptyShould(true)

@@ -39,7 +39,7 @@ record Programs(Path home, Path lib) {
                 "admin-ui",
                 "admin-",
                 (jar, folder) -> List.of(
-                        "java",
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Djarmode=tools",
                         "-jar",
@@ -51,7 +51,7 @@ record Programs(Path home, Path lib) {
                         "--destination",
                         folder));
         Path node = unpack("node-service", "node-", (jar, folder) -> {
-            out.println("preparing this build for fast starts, which takes about half a minute …");
+            out.println("preparing this build for fast starts, which takes up to a minute …");
             return List.of(script("prepare-node").toString(), jar, folder);
         });
         for (Path each : isInUse ? List.<Path>of() : ClusterFolder.entries(lib)) {

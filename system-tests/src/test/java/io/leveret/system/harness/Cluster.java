@@ -293,7 +293,9 @@ public final class Cluster extends BrokerCluster {
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
             environment.put("LEVERET_TLS_PORT", String.valueOf(own.tls()));
         }
-        environment.put("LEVERET_JAR", Programs.node(programs));
+        if (!environment.containsKey("LEVERET_JAR")) {
+            environment.put("LEVERET_JAR", Programs.node(programs));
+        }
         if (lab != null) {
             environment.put("LEVERET_CLUSTER_INTERFACE", host(node));
             environment.put("LEVERET_GUEST_REMOTE", "true");

@@ -48,7 +48,7 @@ public final class Programs {
                 String output = hasArchive
                         ? run(checkout.resolve(prepare).toString(), packaged.toString(), folder.toString())
                         : unpack(packaged, jar);
-                assertThat(hasArchive ? folder.resolve(module + ".jsa") : jar)
+                assertThat(hasArchive ? folder.resolve(module + ".stamp") : jar)
                         .as(output)
                         .exists();
                 Files.writeString(done, output);
@@ -79,7 +79,7 @@ public final class Programs {
         return output;
     }
 
-    private static Path packaged(Path checkout, String module) throws IOException {
+    public static Path packaged(Path checkout, String module) throws IOException {
         try (Stream<Path> files = Files.list(checkout.resolve(module).resolve("target"))) {
             return files.filter(each -> each.getFileName().toString().matches(module + "-.*\\.jar"))
                     .findFirst()
