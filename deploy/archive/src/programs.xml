@@ -14,7 +14,6 @@
       <source>${top}/admin-ui/src/main/resources/cli/rabbitmqadmin</source>
       <outputDirectory>bin</outputDirectory><fileMode>0755</fileMode>
     </file>
-    <file><source>${top}/bin/compiler-directives.json</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode></file>
     <file><source>${top}/bin/java-env</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode></file>
   </files>
   <fileSets>
