@@ -23,6 +23,7 @@ import io.leveret.node.control.definitions.StartDefinitions;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.coordination.MetadataBarrier;
 import io.leveret.node.coordination.SeenProcesses;
+import io.leveret.node.coordination.SilentLeaders;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.lifecycle.ClusterConnector;
 import io.leveret.node.lifecycle.ClusterLeave;
@@ -359,6 +360,7 @@ final class Broker implements MemberCommands.OpenBroker {
                 replicas::requestMove));
         parts.planner.controller(placement);
         placement.start();
+        SilentLeaders.watch(store, transport, loops.next(), config.failover().leaderSilence());
     }
 
     /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */

@@ -151,6 +151,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         ReplicationSettings usual = ReplicationSettings.standard();
         return new ReplicationSettings(
                 usual.mirrorDeadlineNanos(),
+                usual.mirrorLagNanos(),
                 usual.bodyBytesMax(),
                 TimeUnit.MILLISECONDS.toNanos(20),
                 TimeUnit.HOURS.toNanos(1),

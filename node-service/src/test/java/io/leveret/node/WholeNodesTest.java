@@ -65,6 +65,9 @@ public abstract class WholeNodesTest {
             environment.putAll(further);
             environment.put("LEVERET_SECRET", ControlFixture.SECRET);
             environment.put("LEVERET_NODE_NAME", name);
+            // These tests expect exact in-sync sets, also on a busy machine.
+            environment.putIfAbsent("LEVERET_MIRROR_LAG_MILLIS", "0");
+            environment.putIfAbsent("LEVERET_LEADER_SILENCE_MILLIS", "0");
             environment.put(
                     "LEVERET_INITIAL_MEMBERS",
                     address + Stream.of(listed).map(each -> "," + each.address).collect(Collectors.joining()));

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record EnvironmentSettings(Map<String, String> environment) {
 
     private static final int SECONDS_MAX = 3_600;
+
     private static final int SECRET_LENGTH_MIN = 16;
 
     @Nullable
@@ -109,6 +110,16 @@ public record EnvironmentSettings(Map<String, String> environment) {
     Duration seconds(String name, int fallback, int least, int most) {
         String text = text(name, String.valueOf(fallback));
         return Duration.ofSeconds(parsed(name, () -> Values.number("number of seconds", text, least, most)));
+    }
+
+    /** Zero turns a timer off. A small number was probably meant as seconds, and is refused. */
+    Duration millis(String name, long fallback, int least) {
+        String text = given(name);
+        if (text == null || text.equals("0")) {
+            return Duration.ofMillis(text == null ? fallback : 0);
+        }
+        return Duration.ofMillis(
+                parsed(name, () -> Values.number("number of milliseconds", text, least, 1000 * SECONDS_MAX)));
     }
 
     String secret() {

@@ -47,6 +47,7 @@ public record NodeConfig(
         String clusterInterface,
         Duration netTickTime,
         Duration mirrorDeadline,
+        EarlyFailover failover,
         Duration autoDeleteGrace,
         Duration publishDeadline,
         Duration diskDeadline,
@@ -86,6 +87,7 @@ public record NodeConfig(
         DiscoverySettings discovery = DiscoverySettings.read(settings);
         boolean isAlone = members.size() == 1 && !discovery.namesOthers();
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
+        Duration electionTimeout = settings.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1);
         if (!isAlone) {
             TlsSettings.checkHosts(settings, members);
         }
@@ -103,11 +105,12 @@ public record NodeConfig(
                 clusterInterface(settings, isAlone),
                 netTickTime,
                 settings.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
+                EarlyFailover.read(settings, electionTimeout),
                 settings.seconds("LEVERET_AUTO_DELETE_GRACE_SECONDS", 60),
                 settings.seconds("LEVERET_PUBLISH_DEADLINE_SECONDS", 20),
                 settings.seconds("LEVERET_DISK_DEADLINE_SECONDS", 10),
                 settings.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
-                settings.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1),
+                electionTimeout,
                 settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, CONSUMER_TIMEOUT_SECONDS_MAX),
                 NodeLimits.of(environment, HeapShare.heapBytes()),
                 loopbackUsers(settings),

@@ -190,6 +190,7 @@ public record PartSettings(
         ReplicationSettings usual = ReplicationSettings.standard();
         return new ReplicationSettings(
                 config.mirrorDeadline().toNanos(),
+                config.failover().mirrorLag().toNanos(),
                 usual.bodyBytesMax(),
                 usual.tickNanos(),
                 usual.faultPauseNanos(),

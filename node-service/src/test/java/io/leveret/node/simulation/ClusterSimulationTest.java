@@ -30,17 +30,18 @@ class ClusterSimulationTest {
         long rounds = SEEDS.all().size();
         Coverage all = new Coverage();
         for (long seed : SEEDS.all()) {
-            all.add(run(seed, SEEDS.isTraced(), role));
+            Coverage one = SEEDS.run(
+                    seed,
+                    each -> new SimulatedCluster(each, new Seams(List.of()), SEEDS.isTraced(), role)
+                            .withEvictions(each)
+                            .run());
+            all.add(one);
         }
         System.out.println(rounds + " seeds: " + all);
     }
 
     @Test
     void aPublishThatTwoLeadersAcceptedIsNotDeliveredAfterItsAck() {
-        run(MOVE_TAKEN_BACK_UNHEARD, false, Role.NONE);
-    }
-
-    private static Coverage run(long seed, boolean isTraced, Role role) {
-        return SEEDS.run(seed, each -> new SimulatedCluster(each, new Seams(List.of()), isTraced, role).run());
+        SEEDS.run(MOVE_TAKEN_BACK_UNHEARD, each -> new SimulatedCluster(each, new Seams(List.of()), false).run());
     }
 }

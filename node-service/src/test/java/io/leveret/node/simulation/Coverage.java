@@ -25,6 +25,8 @@ final class Coverage {
     int deletes;
     int merges;
     int late;
+    int evictions;
+    int takeOvers;
     long purged;
     int deadLetters;
     int deadLettersChecked;
@@ -62,6 +64,8 @@ final class Coverage {
         deletes += other.deletes;
         merges += other.merges;
         late += other.late;
+        evictions += other.evictions;
+        takeOvers += other.takeOvers;
         purged += other.purged;
         deadLetters += other.deadLetters;
         deadLettersChecked += other.deadLettersChecked;
@@ -79,7 +83,8 @@ final class Coverage {
                 + ", promotions " + promotions + ", crashes " + crashes + ", wipes " + wipes + ", damages " + damages
                 + ", checkpoints "
                 + checkpoints + ", deletes "
-                + deletes + ", merged " + merges + ", shrinks asked " + late + ", purged " + purged
+                + deletes + ", merged " + merges + ", shrinks asked " + late + ", evictions " + evictions
+                + ", takeovers " + takeOvers + ", purged " + purged
                 + ", handed over " + handedOver + ", inherited as new " + inheritedAsNew + ", joined " + joins
                 + ", left " + leaves + ", forgotten " + forgets + ", brought back " + broughtBack + ", set aside "
                 + setAside;

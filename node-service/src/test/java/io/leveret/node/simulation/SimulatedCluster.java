@@ -40,7 +40,7 @@ final class SimulatedCluster {
 
     private static final int STEPS = 800;
     private static final int REST_STEPS = 30_000;
-    private static final long STEP_NANOS = 1_000_000;
+    static final long STEP_NANOS = 1_000_000;
 
     /** An encoded message between nodes. */
     record Bytes(long incarnation, boolean isReplica, byte[] content) {}
@@ -130,6 +130,9 @@ final class SimulatedCluster {
     @Nullable
     SimulatedDeadLetters deadLetters;
 
+    @Nullable
+    SimulatedEvictions evictions;
+
     /** Whether its clients rest, because the vhost is passive. */
     boolean isPassive;
     /**
@@ -191,6 +194,13 @@ final class SimulatedCluster {
         for (int number = 1; number <= count; number++) {
             addNode();
         }
+    }
+
+    /** Two seeds of three also evict lagging mirrors and replace silent leaders. */
+    SimulatedCluster withEvictions(long seed) {
+        Random own = new Random(seed * 0x9E3779B97F4A7C15L + 7);
+        evictions = own.nextInt(3) == 0 ? null : new SimulatedEvictions(this, own);
+        return this;
     }
 
     SimulatedNode addNode() {
@@ -338,7 +348,12 @@ final class SimulatedCluster {
         if (placement != null && placement.leader() != null) {
             checks.ofCommand(placement, promotions, command);
         }
+        if (evictions != null) {
+            evictions.applied(command, placement, promotions);
+        }
         boolean isTurningPoint = command instanceof ClusterCommand.Join
+                || command instanceof ClusterCommand.Evict
+                || command instanceof ClusterCommand.TakeOver
                 || command instanceof ClusterCommand.Move
                 || command instanceof ClusterCommand.MergeDone;
         if (isVicious && isTurningPoint && !isResting && random.nextInt(2) == 0) {
@@ -383,6 +398,9 @@ final class SimulatedCluster {
             if (node.isAlive) {
                 act(node);
             }
+        }
+        if (evictions != null) {
+            evictions.step();
         }
         if (now / STEP_NANOS % 7 == 0) {
             checks.ofMembers(now / STEP_NANOS % 49 == 0);

@@ -93,6 +93,10 @@ final class SimulatedNetwork {
         link(from, to).isBlocked = true;
     }
 
+    boolean isOpen(int a, int b) {
+        return !link(a, b).isBlocked && !link(b, a).isBlocked;
+    }
+
     void unblockAll() {
         for (Link each : links) {
             each.isBlocked = false;

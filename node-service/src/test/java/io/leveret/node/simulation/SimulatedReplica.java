@@ -115,6 +115,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         LeaderCore core = node.cluster.seams.leader(state, next, node.cluster.settings(), this, this);
         leader = core;
         core.copiedWhile(() -> node.cluster.role == SimulatedCluster.Role.SITE);
+        if (node.cluster.evictions != null) {
+            core.evictBy(node.cluster.evictions.of(node));
+        }
         node.cluster.ledger(stream.incarnation()).checkRecovered(node.number, next.epoch(), state);
         queue = new QueueLeader(
                 new QueueLeader.Dependencies(

@@ -94,6 +94,11 @@ public record MirroringPolicy(
         return isQuorum ? Math.min(minInSync, Majority.of(members)) : minInSync;
     }
 
+    /** How many replicas stay in sync however far they lag, if a publish needs so many. */
+    public static int keptByEviction(int neededInSync) {
+        return Math.max(2, neededInSync);
+    }
+
     /**
      * Whether a mirror that lacks messages may become the leader when none is in sync.
      *

@@ -62,7 +62,7 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(List.of("replication_history", "standby_verify"));
+        goForthAndBackUnderLoad(List.of("early_failover", "replication_history", "standby_verify"));
     }
 
     @Test
@@ -71,6 +71,7 @@ class UpgradeIT {
         goForthAndBackUnderLoad(List.of(
                 "bcc_keys",
                 "disk_recovery",
+                "early_failover",
                 "internal_queues",
                 "passive_clusters",
                 "replication_history",

@@ -17,7 +17,10 @@ import java.util.UUID;
 public sealed interface ClusterCommand {
     /** Whether confirms wait until other nodes know this command, so that they should not wait for Raft's next heartbeat. */
     default boolean holdsUpConfirms() {
-        return this instanceof Move || this instanceof NodeLeaving || this instanceof NodeDown;
+        return this instanceof Move
+                || this instanceof NodeLeaving
+                || this instanceof NodeDown
+                || this instanceof TakeOver;
     }
 
     /** A change of definitions that places no queue. {@link Declare} declares queues. */
@@ -96,6 +99,15 @@ public sealed interface ClusterCommand {
         /** One queue. */
         public record Step(long incarnation, NodeName node, long epoch) {}
     }
+
+    /**
+     * The mirrors on a node lag. They leave the in-sync sets of all queues of one leader that can spare them. Needs {@link
+     * Feature#EARLY_FAILOVER}.
+     */
+    record Evict(NodeName node, long boot, NodeName leader) implements ClusterCommand {}
+
+    /** A node is silent. Synchronised mirrors take over the queues that it leads. Needs {@link Feature#EARLY_FAILOVER}. */
+    record TakeOver(NodeName node, long boot) implements ClusterCommand {}
 
     /** Makes another member of the in-sync set the leader. */
     record Move(List<Step> steps) implements ClusterCommand {

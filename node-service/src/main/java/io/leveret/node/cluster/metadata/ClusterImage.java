@@ -127,7 +127,11 @@ public final class ClusterImage {
 
     /** How many nodes are no witnesses, whether they run or not. */
     public int dataNodeCount() {
-        return (int) nodes().values().stream().filter(each -> !each.isWitness()).count();
+        return dataNodeCount(nodes().values());
+    }
+
+    static int dataNodeCount(Collection<ClusterNode> nodes) {
+        return (int) nodes.stream().filter(each -> !each.isWitness()).count();
     }
 
     public boolean isLive(NodeName name) {

@@ -62,6 +62,7 @@ public final class CommandCodec {
         tasks();
         members();
         leadership();
+        evictions();
         placement();
     }
 
@@ -314,6 +315,22 @@ public final class CommandCodec {
                         out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.version())),
                 in -> new MergeDone(in.getList(
                         from -> new MergeDone.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+    }
+
+    private static void evictions() {
+        form(
+                40,
+                ClusterCommand.Evict.class,
+                (out, c) -> {
+                    nodeBoot(out, c.node(), c.boot());
+                    out.putText(c.leader().value());
+                },
+                in -> new ClusterCommand.Evict(node(in), in.getVar(), node(in)));
+        form(
+                41,
+                ClusterCommand.TakeOver.class,
+                (out, c) -> nodeBoot(out, c.node(), c.boot()),
+                in -> new ClusterCommand.TakeOver(node(in), in.getVar()));
     }
 
     private static void placement() {

@@ -64,6 +64,8 @@ final class CommandRules {
             rule(Open.class, CommandRules::open),
             rule(Join.class, CommandRules::join),
             rule(Shrink.class, CommandRules::shrink),
+            rule(ClusterCommand.Evict.class, EvictionRules::evict),
+            rule(ClusterCommand.TakeOver.class, EvictionRules::takeOver),
             rule(Move.class, CommandRules::move),
             rule(MergeDone.class, CommandRules::mergeDone),
             rule(Rebuild.class, CommandRules::rebuild),

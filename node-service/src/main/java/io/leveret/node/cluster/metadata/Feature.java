@@ -31,7 +31,9 @@ public enum Feature {
     STANDBY_VERIFY("Verify a passive cluster, and carry federation links and auto-delete queues over to it"),
 
     /** An older node drops the history of a replicated vhost. */
-    REPLICATION_HISTORY("Let each passive cluster mark the history that it copies");
+    REPLICATION_HISTORY("Let each passive cluster mark the history that it copies"),
+    /** An older node cannot apply {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
+    EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down");
 
     private final String description;
 

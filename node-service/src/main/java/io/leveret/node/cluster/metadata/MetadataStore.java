@@ -50,6 +50,9 @@ public interface MetadataStore extends Definitions {
     @Nullable
     NodeName raftLeader();
 
+    /** Adds a task that runs when there is a new Raft leader. It must not block. */
+    default void onRaftLeader(Runnable task) {}
+
     /** Whether this node is the Raft leader. A hint only, because Raft checks each proposal anyway. */
     default boolean isRaftLeader() {
         return localNode().equals(raftLeader());

@@ -5,6 +5,7 @@ import io.leveret.node.cluster.peer.NettyPeerOutbox.Segment;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.SerialExecutor;
+import io.leveret.node.runtime.SystemClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -100,7 +102,10 @@ final class NettyPeerLink implements PeerLink {
     private int unreportedBytes;
     private int unreportedFrames;
     private boolean isFlushDue;
-    private long heardReads;
+    private final RoundTrips roundTrips = new RoundTrips(new SystemClock());
+    private final AtomicBoolean isProbeDue = new AtomicBoolean();
+    private final AtomicLong probeTurns = new AtomicLong();
+    private final AtomicLong heardReads = new AtomicLong();
     private long heardAtTick;
     private int silentTicks;
     private boolean hasWrittenSinceTick;
@@ -142,7 +147,7 @@ final class NettyPeerLink implements PeerLink {
 
         @Override
         public void heard() {
-            heardReads++;
+            heardReads.incrementAndGet();
         }
 
         @Override
@@ -219,6 +224,8 @@ final class NettyPeerLink implements PeerLink {
         }
         LOG.info("link {} to {} resumed", number(), peer);
         sent.again(this::write);
+        roundTrips.lost();
+        probe();
         services.listeners().forEach(each -> each.resumed(this));
         pump();
         return true;
@@ -236,6 +243,7 @@ final class NettyPeerLink implements PeerLink {
         if (connection == null) {
             services.listeners().forEach(each -> each.interrupted(this));
         }
+        probe();
         scheduleTick();
     }
 
@@ -262,6 +270,46 @@ final class NettyPeerLink implements PeerLink {
     @Override
     public boolean isConnected() {
         return connection != null;
+    }
+
+    @Override
+    public long reads() {
+        return heardReads.get();
+    }
+
+    @Override
+    public long probe() {
+        if (isProbeDue.compareAndSet(false, true)) {
+            executor.run(this::sendProbe);
+        }
+        return probeTurns.get();
+    }
+
+    private void sendProbe() {
+        isProbeDue.set(false);
+        probeTurns.incrementAndGet();
+        if (!roundTrips.isUnanswered()) {
+            roundTrips.sent();
+            ping(PeerFrame.PROBE_REQUEST);
+        }
+    }
+
+    private void ping(byte... payload) {
+        write(control(PeerFrame.PING, ByteBuffer.wrap(payload)));
+    }
+
+    private void onPing(ByteBuffer payload) {
+        int kind = payload.hasRemaining() ? payload.get() : 0;
+        if (kind == PeerFrame.PROBE_REQUEST) {
+            ping(PeerFrame.PROBE_RESPONSE);
+        } else if (kind == PeerFrame.PROBE_RESPONSE) {
+            roundTrips.answered();
+        }
+    }
+
+    @Override
+    public @Nullable Long roundTripNanos() {
+        return roundTrips.nanos();
     }
 
     @Override
@@ -390,7 +438,9 @@ final class NettyPeerLink implements PeerLink {
             }
         } else if (type == PeerFrame.END) {
             end("closed by the peer");
-        } else if (type != PeerFrame.PING) {
+        } else if (type == PeerFrame.PING) {
+            onPing(payload);
+        } else {
             close("protocol error: unknown control frame " + type);
         }
     }
@@ -434,14 +484,15 @@ final class NettyPeerLink implements PeerLink {
         if (!isOpen) {
             return;
         }
-        silentTicks = heardReads == heardAtTick ? silentTicks + 1 : 0;
-        heardAtTick = heardReads;
+        silentTicks = reads() == heardAtTick ? silentTicks + 1 : 0;
+        heardAtTick = reads();
+        probe();
         if (silentTicks >= SILENT_TICKS_MAX) {
             interrupt("no data from the peer for " + limits.silenceMillisMax() / 2 + " ms");
         } else if (unreportedFrames > 0) {
             report();
         } else if (!hasWrittenSinceTick) {
-            write(control(PeerFrame.PING, ByteBuffer.allocate(0)));
+            ping();
         }
         hasWrittenSinceTick = false;
         scheduleTick();

@@ -24,6 +24,11 @@ final class PeerFrame {
     static final int RECEIVED = 8;
     static final int END = 9;
 
+    /** The payloads of a ping that is a probe. Releases before 1.1.0 ignore them. */
+    static final byte PROBE_REQUEST = 1;
+
+    static final byte PROBE_RESPONSE = 2;
+
     static final int LENGTH_MAX = PeerTransport.PAYLOAD_BYTES_MAX + ADDRESS_BYTES;
     /** Before the other side has proved the secret it may not make this node keep more than this. */
     static final int HANDSHAKE_LENGTH_MAX = 2048;

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.peer;
 
 import io.leveret.model.NodeName;
 import io.leveret.node.runtime.SerialExecutor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A link with one process of a peer, for both directions. The frames of one class arrive in order, each once.
@@ -29,6 +30,20 @@ public interface PeerLink {
      * net_ticktime gets another connection; an idle one sends pings.
      */
     boolean isConnected();
+
+    /** A number that changes whenever anything arrives from the peer. */
+    long reads();
+
+    /**
+     * Asks the peer's event loop for a sign of life, unless it was asked and has not responded. It needs no credit.
+     *
+     * @return a number that stays the same while this link's executor is stalled, and can neither ask nor hear
+     */
+    long probe();
+
+    /** The usual round-trip time of a probe, or null while it is unknown. */
+    @Nullable
+    Long roundTripNanos();
 
     /** The executor of the link's sockets. Services are called on it. */
     SerialExecutor executor();

@@ -59,10 +59,7 @@ public final class PlacementController implements AutoCloseable {
     static final int CONCERNED_MAX = 10_000;
 
     private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
-    /**
-     * The interval while a node is absent. It is short, because this node may be the next Raft leader and clients may
-     * wait for a queue.
-     */
+    /** The interval while a node is absent. It is short, because clients may wait for a queue. */
     private static final long ABSENT_TICK_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
@@ -117,6 +114,7 @@ public final class PlacementController implements AutoCloseable {
         this.absences = new AbsenceWatch(liveness, store, settings.unseenGrace());
         store.addListener(this::changed);
         liveness.onChange(() -> executor.execute(this::watch));
+        store.onRaftLeader(() -> executor.execute(this::watch));
     }
 
     /** Starts the controller. Called once, on any thread. */

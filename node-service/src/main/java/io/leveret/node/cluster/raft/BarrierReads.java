@@ -86,6 +86,12 @@ final class BarrierReads {
         return served.isEmpty() && asked.isEmpty() ? null : nudged(now);
     }
 
+    /** The next step sends another barrier in place of the one that is under way. */
+    void resend(long now) {
+        underWay = null;
+        nextAttempt = now;
+    }
+
     /** @return nanoseconds until the next step may have work */
     private long nudged(long now) {
         if (underWay == null) {

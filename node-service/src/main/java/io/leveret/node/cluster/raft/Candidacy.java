@@ -76,7 +76,7 @@ final class Candidacy {
         RaftServer.Division own = division;
         RaftPeerId leader = own == null ? null : own.getInfo().getLeaderId();
         TermIndex last = own == null ? null : own.getRaftLog().getLastEntryTermIndex();
-        if (own == null || leader == null || last == null) {
+        if (own == null || leader == null || last == null || !isStanding) {
             return;
         }
         RaftRpcRequestProto asLeader = RaftRpcRequestProto.newBuilder()
@@ -93,7 +93,10 @@ final class Candidacy {
                             .build())
                     .getServerReply()
                     .getSuccess();
-            LOG.info("the Raft leader {} has stopped; this node starts an election (accepted: {})", leader, isAccepted);
+            LOG.info(
+                    "the Raft leader {} has stopped or is silent; this node starts an election (accepted: {})",
+                    leader,
+                    isAccepted);
         } catch (IOException e) {
             LOG.info("cannot start a Raft election yet: {}", Causes.describe(e));
         }

@@ -29,6 +29,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -66,6 +68,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
         /** Ratis ended this node's membership in the group without a request. */
         void closedByItself();
+
+        /** A leader was elected, or this node has become ready to lead. Any thread. */
+        void elected();
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
@@ -259,6 +264,16 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        applier.elected();
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        applier.elected();
     }
 
     /** Ratis would keep the group open, and fail every later append. */

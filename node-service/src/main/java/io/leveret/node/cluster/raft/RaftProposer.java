@@ -169,6 +169,11 @@ final class RaftProposer {
         return !waiting.isEmpty();
     }
 
+    /** The next step sends all proposals without an answer again. */
+    void resend(long now) {
+        underWay.values().forEach(each -> each.nextAttempt = now);
+    }
+
     private void begin(Pending pending, OpId op) {
         byte[] bytes;
         try {

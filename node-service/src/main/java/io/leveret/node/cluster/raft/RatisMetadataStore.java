@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -81,8 +82,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final RaftUpkeep upkeep;
     private final VoterRemoval removal;
     private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
-    private final Queue<NodeName> ended = new ConcurrentLinkedQueue<>();
-    private final EarlyElection election = new EarlyElection();
+    private final ElectionWatch elections;
+    private final List<Runnable> electionListeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isElected = new AtomicBoolean();
     private volatile Supplier<? extends CompletionStage<?>> knownEverywhere =
             () -> CompletableFuture.completedFuture(Outcome.UPDATED);
     private volatile Consumer<AuthoredChange> ownChanges = change -> {};
@@ -117,6 +119,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         this.raft = new RaftLink(
                 settings, state, group -> new MetadataStateMachine(new Applying(), faults), commits::written);
         this.upkeep = new RaftUpkeep(raft, settings.snapshotEntries(), clock.nanoTime());
+        this.elections = new ElectionWatch(raft, settings, this::wake, clock.nanoTime());
         this.formation = new GroupFormation(settings, state, raft);
         this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
         this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
@@ -145,8 +148,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     /** The process of a node has ended. If it was the Raft leader, the others elect another one at once. Any thread. */
     public void processEnded(NodeName node) {
-        ended.add(node);
-        wake();
+        elections.processEnded(node);
+    }
+
+    /** From now on a silent Raft leader is replaced right after the election timeout. Any thread. */
+    public void replaceSilentLeaders() {
+        elections.watchSilence();
     }
 
     private void wake() {
@@ -184,15 +191,16 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         formation.noteIfRecorded(image);
         upkeep.step(image, now);
         removal.step(raft, formation, image, hasMajority(), now);
-        for (NodeName each = ended.poll(); each != null; each = ended.poll()) {
-            election.ended(each, now);
+        if (isElected.getAndSet(false)) {
+            // What was sent to a silent leader would fail only after seconds.
+            proposer.resend(now);
+            reads.resend(now);
+            electionListeners.forEach(Runnable::run);
         }
-        if (election.isPending() && election.isDue(now, settings.node(), raftLeader(), voters())) {
-            raft.candidacy().standNow();
-        }
+        long wait = elections.step(now, this::voters);
         majority.step(now);
-        boolean isCalm = majority.hasMajority() && raft.leader() != null && !election.isPending();
-        long wait = sooner(isCalm ? CALM_NANOS : BUSY_NANOS, proposer.step(now));
+        boolean isCalm = majority.hasMajority() && raft.leader() != null;
+        wait = sooner(Math.min(wait, isCalm ? CALM_NANOS : BUSY_NANOS), proposer.step(now));
         wait = sooner(wait, commits.step(raft.division(), formation.generation(), reads, now));
         return sooner(wait, reads.step(now));
     }
@@ -315,6 +323,12 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         }
 
         @Override
+        public void elected() {
+            isElected.set(true);
+            wake();
+        }
+
+        @Override
         public void closedByItself() {
             if (!isClosing) {
                 removal.excluded("this node was removed from the Raft group. If the cluster has forgotten this node,"
@@ -335,9 +349,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #answerWhen}. */
     private void catchUp(ClusterCommand command, LogPoint point) {
-        if (command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare) {
-            reach(point);
-        } else {
+        reach(point);
+        if (!(command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare)) {
             clusterUpToDate();
         }
     }
@@ -464,6 +477,11 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     @Override
+    public void onRaftLeader(Runnable task) {
+        electionListeners.add(task);
+    }
+
+    @Override
     public boolean isRaftLeader() {
         return raft.isLeader();
     }
@@ -512,6 +530,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         if (running != null) {
             running.close();
         }
+        elections.close();
         proposer.close();
         commits.close();
         reads.close();

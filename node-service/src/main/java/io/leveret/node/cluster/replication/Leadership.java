@@ -77,6 +77,7 @@ public final class Leadership implements LeaderOutput, QueueEnd {
     private final Map<Integer, SyncPace> paces = new HashMap<>();
 
     private final SharedDelay.Task lateFlush;
+    private final SharedDelay.Task lagCheck;
 
     /** Whether this batch has an event that a client may wait for. Nobody waits for an ack, except in a transaction. */
     private boolean isUrgent;
@@ -140,9 +141,13 @@ public final class Leadership implements LeaderOutput, QueueEnd {
                 () -> !queue.statistics().consumers().isEmpty(),
                 this::delete);
         this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
+        this.lagCheck = disk.loop().lagChecks().task(replica.executor().contained(this::checkLag));
     }
 
     void start() {
+        if (context.eviction != null) {
+            core.evictBy(context.eviction);
+        }
         restores.start();
         served.start(context.isPaused());
     }
@@ -243,6 +248,20 @@ public final class Leadership implements LeaderOutput, QueueEnd {
             LOG.debug(
                     "queue {}: the mirror on node {} has too many unacknowledged events", replica.name(), each.node());
             core.endSession(each);
+        }
+        planLagCheck();
+    }
+
+    private void planLagCheck() {
+        if (core.mayLag()) {
+            lagCheck.plan();
+        }
+    }
+
+    private void checkLag() {
+        if (!isEnded) {
+            core.checkLag();
+            planLagCheck();
         }
     }
 

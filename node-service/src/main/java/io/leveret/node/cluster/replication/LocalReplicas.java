@@ -21,6 +21,7 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.setaside.SetAside;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -94,8 +95,9 @@ public final class LocalReplicas {
                 new Proposals(store, executor),
                 new BodyRescue(replicas, transport, executor),
                 new RebuildRequests(replicas, transport, executor));
+        Duration lagCheck = Duration.ofNanos(context.eviction == null ? 0 : context.eviction.checkNanos());
         this.loops = dependencies.loops().stream()
-                .map(each -> new ReplicaLoop(each, journal))
+                .map(each -> new ReplicaLoop(each, journal, lagCheck))
                 .toList();
         EarlyHellos early = new EarlyHellos(replicas);
         this.assigned = new AssignedReplicas(context, replicas, early, loops);

@@ -63,6 +63,7 @@ final class MirrorWindows {
         window.unanswered.add(new Sent(last, bytes));
         window.bytes += bytes;
         long all = window.all.addAndGet(bytes);
+        byNode.sent(session.node(), bytes, all);
         window.isFull |= window.bytes > UnansweredBytes.allowed(all);
     }
 

@@ -5,6 +5,7 @@ import io.leveret.node.broker.queue.MemoryBudget;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.replication.core.MirrorEviction;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.runtime.NodeClock;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,10 @@ final class ReplicaContext {
     final LostMessages lost = new LostMessages();
     final DeliveredAtStop deliveredAtStop = new DeliveredAtStop();
     final FoundMessages found = new FoundMessages();
-    final UnansweredBytes unanswered = new UnansweredBytes();
+    final UnansweredBytes unanswered;
+    /** Null if mirrors always get their deadline. */
+    final @Nullable MirrorEviction eviction;
+
     private final PeerTransport transport;
     /** Changes with the metadata. */
     private volatile NodeNumbers numbers;
@@ -57,6 +61,11 @@ final class ReplicaContext {
         this.rescue = rescue;
         this.rebuilds = rebuilds;
         this.numbers = NodeNumbers.of(store.cluster());
+        this.unanswered = new UnansweredBytes(clock::nanoTime);
+        this.eviction = settings.mirrorLagNanos() == 0
+                ? null
+                : new MirrorEviction(
+                        settings.mirrorLagNanos(), new MirrorLinks(store, this::link, unanswered), clock::nanoTime);
     }
 
     NodeNumbers numbers() {

@@ -35,6 +35,7 @@ final class ReplicaLoop {
 
     private final SerialExecutor executor;
     private final SharedDelay soon;
+    private final SharedDelay lagChecks;
     private final SharedDelay.Task lateCommit;
     private final Journal journal;
     private final AtomicBoolean isHopping = new AtomicBoolean();
@@ -52,7 +53,9 @@ final class ReplicaLoop {
 
     private volatile boolean isWaiting;
 
-    ReplicaLoop(SerialExecutor executor, Journal journal) {
+    /** @param lagCheck the interval at which leaders compare their mirrors */
+    ReplicaLoop(SerialExecutor executor, Journal journal, Duration lagCheck) {
+        this.lagChecks = new SharedDelay(executor, lagCheck);
         this.executor = executor;
         this.journal = journal;
         this.soon = new SharedDelay(executor, SOON);
@@ -84,6 +87,10 @@ final class ReplicaLoop {
     /** For work that no client waits for. Under load the next publish takes it along, which saves frames and fsyncs. */
     SharedDelay soon() {
         return soon;
+    }
+
+    SharedDelay lagChecks() {
+        return lagChecks;
     }
 
     private void commit() {

@@ -7,17 +7,24 @@ import java.util.concurrent.TimeUnit;
  * The replication settings of a node. Policies add those of a queue.
  *
  * @param mirrorDeadlineNanos how long a member of the in-sync set may take to answer an event
+ * @param mirrorLagNanos how far a silent mirror may fall behind the other replicas; 0: up to its deadline
  * @param bodyBytesMax how much memory the bodies of all queues may take
  * @param tickNanos the interval at which replicas check their time-outs
  * @param faultPauseNanos how long a replica stays out of service after a fault; each further fault doubles it
  * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover or a promotion
  */
 public record ReplicationSettings(
-        long mirrorDeadlineNanos, long bodyBytesMax, long tickNanos, long faultPauseNanos, long autoDeleteGraceNanos) {
+        long mirrorDeadlineNanos,
+        long mirrorLagNanos,
+        long bodyBytesMax,
+        long tickNanos,
+        long faultPauseNanos,
+        long autoDeleteGraceNanos) {
     /** The defaults, for the heap of this process. */
     public static ReplicationSettings standard() {
         return new ReplicationSettings(
                 TimeUnit.SECONDS.toNanos(5),
+                TimeUnit.MILLISECONDS.toNanos(150),
                 HeapShare.QUEUED_BODIES.bytes(),
                 TimeUnit.MILLISECONDS.toNanos(500),
                 TimeUnit.SECONDS.toNanos(1),

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * How many bytes of events each other node has got from all leaders here, and not answered. All mirrors on a node share
@@ -16,7 +17,35 @@ final class UnansweredBytes {
 
     private static final long NODE_BYTES_MAX = 4 * WINDOW_BYTES;
 
+    private static final long BUSY_BYTES_MIN = 512 << 10;
+    /** 25 MB per second. */
+    private static final long NANOS_PER_BYTE = 40;
+
     private final ConcurrentHashMap<Integer, AtomicLong> byNode = new ConcurrentHashMap<>();
+
+    private final ConcurrentHashMap<Integer, Long> busyUntil = new ConcurrentHashMap<>();
+    private final LongSupplier clock;
+
+    UnansweredBytes(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /** More was sent to a node, which now leaves {@code all} unanswered. */
+    void sent(int node, int bytes, long all) {
+        if (all >= BUSY_BYTES_MIN) {
+            long now = clock.getAsLong();
+            busyUntil.compute(node, (key, until) -> {
+                long left = until == null ? 0 : Math.max(0, until - now);
+                return now + Math.min(left + bytes * NANOS_PER_BYTE, all * NANOS_PER_BYTE);
+            });
+        }
+    }
+
+    /** Whether a modest network and disk may still be at work on what the node was sent. Then its lag says nothing. */
+    boolean isBusy(int node) {
+        Long until = busyUntil.get(node);
+        return until != null && until - clock.getAsLong() > BUSY_BYTES_MIN * NANOS_PER_BYTE;
+    }
 
     /** The count of one node. */
     AtomicLong of(int node) {

@@ -113,7 +113,13 @@ final class RandomCommands {
                 new ClusterCommand.RemoveReplica(
                         List.of(new ClusterCommand.RemoveReplica.Step(id, node, version, random.nextInt(10) == 0)));
             default ->
-                switch (random.nextInt(8)) {
+                switch (random.nextInt(10)) {
+                    case 8 -> new ClusterCommand.TakeOver(node, known == null ? 1 : known.boot());
+                    case 9 ->
+                        new ClusterCommand.Evict(
+                                node,
+                                known == null ? 1 : known.boot(),
+                                queue.nodes().get(0));
                     case 0 -> new ClusterCommand.Delete(List.of(id));
                     case 1 -> new ClusterCommand.Expire(List.of(new ClusterCommand.Expire.Step(id, queue.epoch())));
                     case 2, 3, 4 ->

@@ -180,6 +180,7 @@ final class ClusterFixture implements AutoCloseable {
                     clock,
                     new ReplicationSettings(
                             TimeUnit.MILLISECONDS.toNanos(mirrorDeadlineMillis),
+                            ReplicationSettings.standard().mirrorLagNanos(),
                             bodyBytesMax,
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),

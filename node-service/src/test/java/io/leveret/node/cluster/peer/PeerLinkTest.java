@@ -464,4 +464,20 @@ class PeerLinkTest {
                 .toCompletableFuture()
                 .get(40, TimeUnit.SECONDS);
     }
+
+    @Test
+    void aProbeIsAnsweredAndMeasuresTheRoundTrip() {
+        End a = new End(A, "secret", 3_600_000);
+        End b = new End(B, "secret", 3_600_000);
+        a.know(B, b);
+        b.know(A, a);
+        PeerLink link = a.link(B);
+        await().until(() -> link.roundTripNanos() != null && b.link(A).roundTripNanos() != null);
+        long reads = link.reads();
+
+        link.probe();
+
+        await().until(() -> link.reads() != reads);
+        assertThat(b.frames).isEmpty();
+    }
 }

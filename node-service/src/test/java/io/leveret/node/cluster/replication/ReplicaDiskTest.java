@@ -25,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +56,7 @@ class ReplicaDiskTest {
     }
 
     private ReplicaDisk disk(FileJournal journal, ReplicaState state) {
-        ReplicaLoop loop = new ReplicaLoop(executor, journal);
+        ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
         return new ReplicaDisk(journal, loop, NOT_WAITING, state, STREAM, 1, request -> {});
     }
 

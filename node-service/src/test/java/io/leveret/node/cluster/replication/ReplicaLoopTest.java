@@ -10,6 +10,7 @@ import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SystemClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class ReplicaLoopTest {
     void aReplicaThatWaitsForADurableRecordIsNotifiedToo() throws Exception {
         try (FileJournal journal = FileJournal.open(folder, JournalSettings.small(), new SystemClock(), faults)) {
             journal.recover(new JournalRecovery());
-            ReplicaLoop loop = new ReplicaLoop(executor, journal);
+            ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
             journal.addDurableListener(position -> loop.durable());
             List<Long> told = new ArrayList<>();
             ReplicaLoop.Listener listener = new ReplicaLoop.Listener() {
@@ -60,7 +61,7 @@ class ReplicaLoopTest {
     @Test
     void anIdleReplicaGetsFewTicksUntilItWakes() throws Exception {
         try (FileJournal journal = FileJournal.open(folder, JournalSettings.small(), new SystemClock(), faults)) {
-            ReplicaLoop loop = new ReplicaLoop(executor, journal);
+            ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
             List<Long> ticks = new ArrayList<>();
             ReplicaLoop.Listener listener = new ReplicaLoop.Listener() {
                 @Override

@@ -10,6 +10,7 @@ import io.leveret.node.journal.CrashingJournal;
 import io.leveret.node.journal.Release;
 import io.leveret.node.journal.ReleaseOwner;
 import io.leveret.node.runtime.SerialExecutor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -58,7 +59,8 @@ public final class SharedJournal implements ReleaseOwner {
     /** Opens a replica, on its queue's executor. @param isRecovered whether the journal had it */
     public Stream open(
             SerialExecutor executor, long stream, long incarnation, ReplicaState state, boolean isRecovered) {
-        ReplicaLoop loop = loops.computeIfAbsent(executor, each -> new ReplicaLoop(each, files.journal()));
+        ReplicaLoop loop =
+                loops.computeIfAbsent(executor, each -> new ReplicaLoop(each, files.journal(), Duration.ZERO));
         Stream opened = new Stream(loop, stream, incarnation, state);
         open.put(stream, opened);
         if (!isRecovered) {

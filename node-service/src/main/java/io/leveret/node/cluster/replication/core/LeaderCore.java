@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RunSet;
 import io.leveret.node.broker.queue.QueueEvent;
@@ -54,6 +55,7 @@ public final class LeaderCore implements QueueLog {
     private int inSyncNeeded;
 
     private @Nullable OriginChannel latest;
+    private @Nullable MirrorLag lag;
     private boolean isRefusing;
     private boolean isHoldingTransient;
 
@@ -92,6 +94,7 @@ public final class LeaderCore implements QueueLog {
         this.mirrors = new Reconciliation(log, inSync, settings, output, metadata, rules);
         this.sources = new DeadLetterSources(log, output);
         this.onCommitted = mirrors::committed;
+        state.left.placement(placement);
     }
 
     /** Begins the leadership. Call it first, as soon as {@link LeaderOutput#accept} can take messages. */
@@ -331,6 +334,7 @@ public final class LeaderCore implements QueueLog {
      * @return false if this leadership is over; then the core must not be used any more
      */
     public boolean placement(ReplicaSet next) {
+        state.left.placement(next);
         if (next.epoch() > epoch || next.leader() != self) {
             return false;
         }
@@ -389,6 +393,31 @@ public final class LeaderCore implements QueueLog {
         mirrors.thaw();
         sources.forgetDeleted();
         advance();
+    }
+
+    /** From now on lagging mirrors are evicted before their deadline. */
+    public void evictBy(MirrorEviction eviction) {
+        MirrorLag watch = new MirrorLag(inSync, eviction);
+        lag = watch;
+        mirrors.holdBack(session -> inSync.placement().inSyncCount() >= kept() && watch.isHeldBack(session));
+    }
+
+    private int kept() {
+        return MirroringPolicy.keptByEviction(settings.inSyncMin());
+    }
+
+    /** Whether something waits for a commit, and a mirror could be spared. Then {@link #checkLag} is due. */
+    public boolean mayLag() {
+        return lag != null && isWaiting() && inSync.placement().inSyncCount() > kept();
+    }
+
+    /** Compares the mirrors with each other. Call it every {@link MirrorEviction#checkNanos} while {@link #mayLag}. */
+    public void checkLag() {
+        if (lag != null && mayLag()) {
+            lag.check(new MirrorLag.Progress(state.end(), state.durableEnd()), kept());
+        } else if (lag != null) {
+            lag.clear();
+        }
     }
 
     private boolean isWaiting() {
@@ -463,11 +492,15 @@ public final class LeaderCore implements QueueLog {
 
     /** sync_queue: sends mirrors the messages that they lack. */
     public void synchronise() {
+        if (lag != null) {
+            lag.endBackOffs();
+        }
         mirrors.synchronise(true);
     }
 
     /** cancel_sync_queue: stops sending. Mirrors keep the messages that they have got. */
     public void cancelSynchronise() {
+        state.left.forget();
         mirrors.synchronise(false);
     }
 
@@ -485,8 +518,10 @@ public final class LeaderCore implements QueueLog {
             return;
         }
         boolean hasAdvanced = log.advance(onCommitted);
-        if (!byReceived.isEmpty() || !byDurable.isEmpty()) {
-            boolean isEnough = placement.inSyncCount() >= inSyncNeeded;
+        boolean isEnough = placement.inSyncCount() >= inSyncNeeded;
+        // A back-off must not cause nacks.
+        boolean isJoinAwaited = !isEnough && lag != null && lag.isAnyReturning();
+        if (!isJoinAwaited && (!byReceived.isEmpty() || !byDurable.isEmpty())) {
             if (!isHoldingTransient) {
                 byReceived.release(log.committed(), isEnough, output);
             }

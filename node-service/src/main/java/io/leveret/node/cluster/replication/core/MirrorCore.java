@@ -119,6 +119,7 @@ public final class MirrorCore {
         if (next.epoch() < epoch && rules.has(Rule.EPOCHS_ARE_FENCED)) {
             return;
         }
+        state.left.placement(next);
         if (next.epoch() != epoch || next.leader() != leader) {
             epoch = next.epoch();
             leader = next.leader() == self ? ReplicaSet.NOBODY : next.leader();

@@ -9,6 +9,7 @@ import io.leveret.node.cluster.replication.core.MirrorSession.Stage;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Brings the mirrors of a leader up to date. It adopts members, cuts and compares all other replicas, backfills what
@@ -33,6 +34,7 @@ final class Reconciliation {
     private final MetadataProposals metadata;
     private final MergeBack mergeBack;
     private LeaderSettings settings;
+    private Predicate<MirrorSession> isHeldBack = session -> false;
     /** Whether mirrors get the messages that they lack: always with ha-sync-mode automatic, else after sync_queue. */
     private boolean isSynchronising;
 
@@ -207,9 +209,10 @@ final class Reconciliation {
 
     /** Has the next missing messages read for a backfill, if the mirror may get one. */
     private void pump(MirrorSession session) {
+        boolean isWanted = isSynchronising || state.left.has(session.node());
         session.isSynchronising =
-                isSynchronising && session.stage == Stage.CUT && !(session.isCompared && session.missing.isEmpty());
-        if (!isSynchronising
+                isWanted && session.stage == Stage.CUT && !(session.isCompared && session.missing.isEmpty());
+        if (!isWanted
                 || session.stage != Stage.CUT
                 || !session.isCompared
                 || session.isReading
@@ -305,6 +308,11 @@ final class Reconciliation {
                 && inSync.sessions().stream().allMatch(each -> each.isCompared && each.missing.isEmpty());
     }
 
+    /** A complete mirror does not join while this holds. */
+    void holdBack(Predicate<MirrorSession> condition) {
+        isHeldBack = condition;
+    }
+
     /** Proposes the join of every mirror that is complete. */
     void proposeJoins() {
         List<MirrorSession> streams = inSync.streams();
@@ -331,7 +339,7 @@ final class Reconciliation {
             session.controls++;
             output.send(node, new ReplicaMessage.Drop(log.epoch(), session.id, session.controls, session.laterDrop));
             session.laterDrop = new RunSet();
-        } else {
+        } else if (!isHeldBack.test(session)) {
             inSync.joinProposed(session);
             metadata.proposeJoin(session, log.epoch(), placement.version());
         }

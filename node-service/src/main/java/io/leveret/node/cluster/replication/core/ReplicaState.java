@@ -57,6 +57,7 @@ public final class ReplicaState {
     private RunSet transientDuplicates = new RunSet();
     private final ArrayDeque<TailEvent> tail = new ArrayDeque<>();
     private final DurableTrack disk = new DurableTrack();
+    final LeftMirrors left = new LeftMirrors();
     private Ends ends;
     private Dedupe dedupe;
     private MessageId end;

@@ -1,0 +1,50 @@
+package io.leveret.node.cluster.replication;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.replication.core.MirrorNodes;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the eviction of mirrors to the links and the metadata. Any thread. */
+record MirrorLinks(MetadataStore store, IntFunction<@Nullable PeerLink> links, UnansweredBytes unanswered)
+        implements MirrorNodes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorLinks.class);
+
+    @Override
+    public @Nullable Contact probe(int node) {
+        PeerLink link = links.apply(node);
+        if (link == null || !new FeatureFlags(store.cluster()).isEnabled(Feature.EARLY_FAILOVER)) {
+            return null;
+        }
+        long turns = link.probe();
+        Long roundTrip = link.roundTripNanos();
+        return roundTrip == null
+                ? null
+                : new Contact(link.peerBoot(), link.reads(), turns, roundTrip, unanswered.isBusy(node));
+    }
+
+    @Override
+    public void proposeEviction(int node, long boot) {
+        PeerLink link = links.apply(node);
+        if (link == null) {
+            return;
+        }
+        NodeName name = link.peer();
+        store.propose(new ClusterCommand.Evict(name, boot, store.localNode())).thenAccept(outcome -> {
+            if (!outcome.isRefused()) {
+                LOG.warn(
+                        "evicted the mirrors on node {}, which lag behind the other replicas."
+                                + " Confirms do not wait for them until they have caught up",
+                        name);
+            }
+        });
+    }
+}

@@ -1,0 +1,182 @@
+package io.leveret.node.cluster.replication.core;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the leaders on this node stop waiting for the mirrors on another, and when these may join again. See
+ * docs/internals/replication.md, "Eviction".
+ *
+ * <pre>
+ * trusted ──lags too long──► evicted ──sign of life──► held back ──back-off is over──► trusted
+ * </pre>
+ *
+ * Pure. Any thread; a healthy cluster does not take its lock. Bound: one entry for each node.
+ */
+public final class MirrorEviction {
+
+    /** Lag is counted in checks. A clock would also count the pauses of this process. */
+    private static final int CHECKS_PER_LAG = 6;
+    /** The first checks pass before the node is probed. */
+    private static final int CHECKS_OF_SILENCE = 4;
+    /** A node that responds gets this multiple of the tolerated lag, and the first back-off is as long. */
+    private static final int SLOW_FACTOR = 7;
+
+    private static final int ROUND_TRIPS = 3;
+    private static final int DOUBLINGS_MAX = 5;
+    /** So many of the longest back-offs without an eviction reset the back-off. */
+    private static final int CALM_FACTOR = 4;
+
+    private final long lagNanos;
+    private final MirrorNodes nodes;
+    private final LongSupplier clock;
+    private final Map<Integer, Evicted> evicted = new HashMap<>();
+
+    /** For how many checks one mirror has been behind, and in how many of the last ones its node was silent. */
+    static final class Lag {
+        /** The reads from the other mirrors' nodes at the first check. */
+        private final Map<Integer, Long> othersAtFirst = new HashMap<>();
+
+        private long reads;
+        private long turns;
+        private int checks;
+        private int silentChecks;
+
+        private void count(MirrorNodes.Contact contact) {
+            if (checks == 0 || contact.turns() != turns) {
+                silentChecks = checks > 0 && contact.reads() == reads ? silentChecks + 1 : 0;
+                checks++;
+            }
+            reads = contact.reads();
+            turns = contact.turns();
+        }
+    }
+
+    private static final class Evicted {
+        final long boot;
+        int doublings;
+        long proposedAt;
+        long reads;
+        boolean isHeard;
+        long joinsAt;
+
+        Evicted(long boot) {
+            this.boot = boot;
+        }
+    }
+
+    /** @param lagNanos how far a silent mirror may fall behind the other replicas */
+    public MirrorEviction(long lagNanos, MirrorNodes nodes, LongSupplier clock) {
+        this.lagNanos = lagNanos;
+        this.nodes = nodes;
+        this.clock = clock;
+    }
+
+    /** The interval of {@code LeaderCore.checkLag}. */
+    public long checkNanos() {
+        return lagNanos / CHECKS_PER_LAG;
+    }
+
+    /**
+     * The mirror on this node is still behind the other replicas of its queue.
+     *
+     * @param others the nodes of the other in-sync mirrors, of which {@code needed} must stay
+     */
+    void isBehind(int node, Lag behind, boolean hasSession, List<Integer> others, int needed) {
+        MirrorNodes.Contact contact = nodes.probe(node);
+        if (contact == null || contact.isBusy()) {
+            behind.checks = 0;
+            return;
+        }
+        if (heardSinceFirstCheck(behind, others) < needed) {
+            // This node may be the one that is cut off.
+            behind.checks = 0;
+        }
+        behind.count(contact);
+        long distance = ROUND_TRIPS * contact.roundTripNanos() / checkNanos();
+        boolean isSilent =
+                behind.checks >= CHECKS_PER_LAG + distance && behind.silentChecks >= CHECKS_OF_SILENCE + distance;
+        // A mirror without a session may only be late with the metadata of a new queue or leader.
+        boolean isSlow = hasSession && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance;
+        if (isSilent || isSlow) {
+            evict(node, contact);
+        }
+    }
+
+    private int heardSinceFirstCheck(Lag behind, List<Integer> others) {
+        int heard = 0;
+        for (int each : others) {
+            MirrorNodes.Contact contact = nodes.probe(each);
+            if (contact != null
+                    && behind.othersAtFirst.computeIfAbsent(each, key -> contact.reads()) != contact.reads()) {
+                heard++;
+            }
+        }
+        return heard;
+    }
+
+    private synchronized void evict(int node, MirrorNodes.Contact contact) {
+        long now = clock.getAsLong();
+        Evicted last = recent(node, contact.boot(), now);
+        if (last == null) {
+            last = new Evicted(contact.boot());
+            evicted.put(node, last);
+        } else if (now - last.proposedAt < backOff(0)) {
+            return;
+        } else if (!isHeldBack(last, now)) {
+            last.doublings = Math.min(DOUBLINGS_MAX, last.doublings + 1);
+        }
+        last.proposedAt = now;
+        last.reads = contact.reads();
+        last.isHeard = false;
+        nodes.proposeEviction(node, contact.boot());
+    }
+
+    /** Whether the mirrors on a node must not join yet. Those of idle queues lack nothing, even while it is frozen. */
+    synchronized boolean isHeldBack(int node, long boot) {
+        long now = clock.getAsLong();
+        Evicted last = recent(node, boot, now);
+        if (last == null) {
+            return false;
+        }
+        if (!last.isHeard) {
+            MirrorNodes.Contact contact = nodes.probe(node);
+            last.isHeard = contact != null && contact.reads() != last.reads;
+            last.joinsAt = now + backOff(last.doublings);
+        }
+        return isHeldBack(last, now);
+    }
+
+    private boolean isHeldBack(Evicted last, long now) {
+        return !last.isHeard || now - last.joinsAt < 0;
+    }
+
+    /** Whether an evicted node responds again, so that its mirrors join as soon as a queue needs them. */
+    synchronized boolean isReturning(int node, long boot) {
+        long now = clock.getAsLong();
+        Evicted last = recent(node, boot, now);
+        return last != null && last.isHeard && now - last.joinsAt < backOff(0);
+    }
+
+    /** An operator wants the node's mirrors synchronised now. */
+    synchronized void endBackOff(int node) {
+        Evicted last = evicted.get(node);
+        if (last != null) {
+            last.joinsAt = clock.getAsLong();
+        }
+    }
+
+    private @Nullable Evicted recent(int node, long boot, long now) {
+        Evicted last = evicted.get(node);
+        return last != null && last.boot == boot && now - last.proposedAt <= CALM_FACTOR * backOff(DOUBLINGS_MAX)
+                ? last
+                : null;
+    }
+
+    private long backOff(int doublings) {
+        return (SLOW_FACTOR * lagNanos) << doublings;
+    }
+}

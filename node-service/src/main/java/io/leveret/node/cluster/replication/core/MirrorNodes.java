@@ -1,0 +1,23 @@
+package io.leveret.node.cluster.replication.core;
+
+import org.jspecify.annotations.Nullable;
+
+/** What {@link MirrorEviction} needs of the links and the metadata. Any thread; nothing here waits. */
+public interface MirrorNodes {
+
+    /**
+     * The link to a node.
+     *
+     * @param reads changes whenever anything arrives from the node
+     * @param turns changes whenever the link's own event loop has handled a probe
+     * @param isBusy whether the node may still be receiving or storing a large amount of data from this one
+     */
+    record Contact(long boot, long reads, long turns, long roundTripNanos, boolean isBusy) {}
+
+    /** Asks the node for a sign of life. Returns null while too little is known to judge it, or it cannot be evicted. */
+    @Nullable
+    Contact probe(int node);
+
+    /** Proposes that the node's mirrors leave the in-sync sets of all queues that this node leads. */
+    void proposeEviction(int node, long boot);
+}

@@ -1,0 +1,91 @@
+package io.leveret.node.coordination;
+
+import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Outcome;
+import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.peer.PeerLink;
+import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.placement.SilenceWatch;
+import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.runtime.SerialExecutor;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets synchronised mirrors take over the queues of a silent node, long before that node is recorded as down. {@link
+ * SilenceWatch} decides. It runs on every node, acts only on the Raft leader, and ends with its executor, which owns it.
+ */
+public final class SilentLeaders {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SilentLeaders.class);
+
+    private final RatisMetadataStore store;
+    private final PeerTransport transport;
+    private final SerialExecutor executor;
+    private final SilenceWatch watch;
+    private final Set<NodeName> proposing = new HashSet<>();
+
+    private SilentLeaders(
+            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silence) {
+        this.store = store;
+        this.transport = transport;
+        this.executor = executor;
+        this.watch = new SilenceWatch(silence);
+    }
+
+    /** @param silence zero: queues wait until the node is down */
+    public static void watch(
+            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silence) {
+        if (!silence.isZero()) {
+            store.replaceSilentLeaders();
+            executor.execute(new SilentLeaders(store, transport, executor, silence)::check);
+        }
+    }
+
+    private void check() {
+        executor.schedule(this::check, watch.interval().toNanos());
+        ClusterImage image = store.cluster();
+        Map<NodeName, Long> probed = new HashMap<>();
+        if (new FeatureFlags(image).isEnabled(Feature.EARLY_FAILOVER)) {
+            for (ClusterNode node : image.nodes().values()) {
+                PeerLink link = transport.link(node.name());
+                if (link != null && node.isLive() && store.isSilent(node.name(), watch.suspicion())) {
+                    link.probe();
+                    probed.put(node.name(), link.reads());
+                }
+            }
+        }
+        for (NodeName each : watch.check(probed)) {
+            if (image.load(each).leaders() > 0 && proposing.add(each)) {
+                takeOver(Objects.requireNonNull(image.node(each)));
+            }
+        }
+    }
+
+    /** A Raft leader that is cut off hears nobody. Its proposal would wait, and take effect when the network is back. */
+    private void takeOver(ClusterNode node) {
+        store.clusterUpToDate()
+                .thenCompose(image -> store.isSilent(node.name(), watch.suspicion())
+                        ? store.propose(new ClusterCommand.TakeOver(node.name(), node.boot()))
+                        : CompletableFuture.completedFuture(Outcome.UNCHANGED))
+                .whenComplete((outcome, failure) -> executor.execute(() -> {
+                    proposing.remove(node.name());
+                    if (Outcome.UPDATED.equals(outcome)) {
+                        LOG.warn(
+                                "node {} does not respond: synchronised mirrors have taken over its queues",
+                                node.name());
+                    }
+                }));
+    }
+}
