@@ -7,7 +7,7 @@ folder=${2:?usage: benchmarks/cluster.sh PORT FOLDER}
 bin=$(dirname "$0")/../bin
 data=$(mktemp -d)
 started=
-trap 'kill $started; wait; rm -rf "$data"' EXIT
+trap 'kill -9 $started || true; wait; rm -rf "$data"' EXIT
 trap exit INT TERM
 
 members=

@@ -18,9 +18,11 @@ import time
 import urllib.request
 from base64 import b64encode
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from statistics import median
+from typing import Any
 from uuid import uuid4
 
 import pika
@@ -29,9 +31,18 @@ from pika.adapters.blocking_connection import BlockingChannel
 JAVA = ["java", "-Xmx768m", "-XX:+UseParallelGC", "-Dfile.encoding=UTF-8"]
 QUEUE = "ha.compare"
 ROUNDS = 3
+DECLARERS = 50
 STEP_SECONDS = 2
 WARM_UP_SECONDS = 30
 REST_SECONDS = 120
+
+
+def request(port: int, method: str, path: str, body: object = None) -> Any:
+    headers = {"Content-Type": "application/json", "Authorization": "Basic " + b64encode(b"guest:guest").decode()}
+    url = f"http://127.0.0.1:{port + 10000}/api/{path}"
+    data = None if body is None else json.dumps(body).encode()
+    with urllib.request.urlopen(urllib.request.Request(url, data, headers, method=method)) as response:
+        return json.loads(response.read() or "null")
 
 
 class Processes:
@@ -64,10 +75,8 @@ class Cluster(Processes):
             policy = {"pattern": r"^ha\.", "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}
             self.request("PUT", "policies/%2f/compare", policy)
 
-    def request(self, method: str, path: str, body: object) -> None:
-        headers = {"Content-Type": "application/json", "Authorization": "Basic " + b64encode(b"guest:guest").decode()}
-        url = f"http://127.0.0.1:{self.port + 10000}/api/{path}"
-        urllib.request.urlopen(urllib.request.Request(url, json.dumps(body).encode(), headers, method=method))
+    def request(self, method: str, path: str, body: object = None) -> Any:
+        return request(self.port, method, path, body)
 
     @contextmanager
     def channel(self, node: int = 0) -> Iterator[BlockingChannel]:
@@ -78,6 +87,15 @@ class Cluster(Processes):
 
     def declare(self, channel: BlockingChannel, queue: str = QUEUE) -> None:
         channel.queue_declare(queue, durable=True, arguments=self.arguments)
+
+    def declare_many(self, queues: list[str], leader: int) -> None:
+        def declare(share: list[str]) -> None:
+            with self.channel(leader) as channel:
+                for each in share:
+                    self.declare(channel, each)
+
+        with ThreadPoolExecutor(DECLARERS) as pool:
+            list(pool.map(declare, [queues[each::DECLARERS] for each in range(min(DECLARERS, len(queues)))]))
 
     @contextmanager
     def queue(self) -> Iterator[BlockingChannel]:
@@ -99,9 +117,9 @@ def median_millis(step: Callable[[], object], seconds: int = STEP_SECONDS) -> fl
     return 1000 * median(later - earlier for earlier, later in zip(marks, marks[1:]))
 
 
-def confirm(cluster: Cluster, size: int) -> float:
+def confirm(cluster: Cluster, size: int, seconds: int = STEP_SECONDS) -> float:
     with cluster.queue() as channel:
-        return median_millis(lambda: publish(channel, size))
+        return median_millis(lambda: publish(channel, size), seconds)
 
 
 def short_connection(cluster: Cluster) -> float:
@@ -148,11 +166,11 @@ def declaration(cluster: Cluster) -> float:
     return millis
 
 
-def stream(cluster: Cluster, seconds: int, consumer_node: int = 1) -> list[dict[str, str]]:
+def stream(cluster: Cluster, class_path: str, seconds: int, consumer_node: int = 1) -> list[dict[str, str]]:
     """Runs a publisher at the leader, which is node 0, and a consumer. Returns the consumer's figures for each second."""
     def start(node: int, *options: str) -> subprocess.Popen[bytes]:
         return subprocess.Popen(
-            [*JAVA, "-cp", sys.argv[1], "com.rabbitmq.perf.PerfTest",
+            [*JAVA, "-cp", class_path, "com.rabbitmq.perf.PerfTest",
              "--uri", f"amqp://127.0.0.1:{cluster.port + node}", "--predeclared", "--queue", QUEUE, "--routing-key", QUEUE,
              "--time", str(seconds), "--size", "1000", "--flag", "persistent", *options],
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
@@ -166,9 +184,9 @@ def stream(cluster: Cluster, seconds: int, consumer_node: int = 1) -> list[dict[
         return list(csv.DictReader(figures.read_text().splitlines()))
 
 
-def cpu_micros(cluster: Cluster) -> float:
+def cpu_micros(cluster: Cluster, class_path: str, seconds: int = 10) -> float:
     before = cluster.cpu_seconds()
-    received = sum(float(each["received (msg/s)"]) for each in stream(cluster, 10))
+    received = sum(float(each["received (msg/s)"]) for each in stream(cluster, class_path, seconds))
     return 1e6 * (cluster.cpu_seconds() - before) / received
 
 
@@ -191,7 +209,7 @@ def main(clusters: list[Cluster]) -> None:
             report(scenario, unit, each, figure(each))
 
     measure("Resident memory of a node, idle", "MiB", Cluster.resident_mib, 1)
-    measure("CPU per message, first 10 s", "µs", cpu_micros, 1)
+    measure("CPU per message, first 10 s", "µs", lambda each: cpu_micros(each, sys.argv[1]), 1)
     measure("Publish 1 KB and wait", "ms", lambda each: confirm(each, 1000))
     measure("Publish 1 MB and wait", "ms", lambda each: confirm(each, 2**20))
     measure("Exclusive queue: declare, bind, delete", "ms", exclusive_queue)
@@ -202,7 +220,7 @@ def main(clusters: list[Cluster]) -> None:
         exclusive_queue(cluster, WARM_UP_SECONDS)
     measure("Exclusive queue, warm", "ms", exclusive_queue)
     measure("Declare a durable queue, warm", "ms", declaration)
-    measure("CPU per message, warm", "µs", cpu_micros)
+    measure("CPU per message, warm", "µs", lambda each: cpu_micros(each, sys.argv[1]))
     for cluster in clusters * ROUNDS:
         for percentile, millis in latency_millis(cluster).items():
             report(f"{percentile} latency at 5,000 messages/s", "ms", cluster, millis)

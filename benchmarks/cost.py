@@ -13,6 +13,8 @@ from statistics import median
 from compare import ROUNDS, Cluster, report, stream
 
 SECONDS = 10
+# The figures of new nodes fall for about so long.
+WARM_UP_ROUNDS = 5
 # The JIT compiler is left out, because it is not done in so short a time.
 COUNTED_THREADS = ("leveret-loop", "leveret-journal", "GC Thread")
 
@@ -29,13 +31,13 @@ def cpu_nanos(cluster: Cluster) -> int:
 
 def cpu_micros(cluster: Cluster, consumer_node: int) -> float:
     before = cpu_nanos(cluster)
-    received = sum(float(each["received (msg/s)"]) for each in stream(cluster, SECONDS, consumer_node))
+    received = sum(float(each["received (msg/s)"]) for each in stream(cluster, sys.argv[1], SECONDS, consumer_node))
     return (cpu_nanos(cluster) - before) / 1000 / received
 
 
 def measure(scenario: str, clusters: list[Cluster], consumer_node: int) -> None:
-    _warm_up, *rounds = [[cpu_micros(each, consumer_node) for each in clusters] for _ in range(1 + ROUNDS)]
-    for cluster, figures in zip(clusters, zip(*rounds)):
+    rounds = [[cpu_micros(each, consumer_node) for each in clusters] for _ in range(WARM_UP_ROUNDS + ROUNDS)]
+    for cluster, figures in zip(clusters, zip(*rounds[WARM_UP_ROUNDS:])):
         report(scenario, "µs", cluster, median(figures))
 
 

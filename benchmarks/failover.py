@@ -1,0 +1,241 @@
+#!/usr/bin/python3
+"""Measures what clients notice when a node fails or is new. Prints one line per measurement, as compare.py does.
+
+usage: benchmarks/failover.py [OPTIONS] NAME=PORT[:quorum]=COMMAND ... > RESULTS.tsv
+
+Each COMMAND runs a cluster as compare.py expects it, until it is ended: see cluster.sh and rabbitmq.sh. Every round starts
+new clusters. Only processes of these commands are frozen and killed.
+"""
+import argparse
+import asyncio
+import os
+import resource
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ProcessPoolExecutor
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass
+from itertools import cycle
+from pathlib import Path
+from typing import Any
+
+import pika
+from pika.adapters.asyncio_connection import AsyncioConnection
+
+import chart
+from compare import Cluster, Processes, confirm, cpu_micros, exclusive_queue, report, request
+
+COLD_SECONDS = 6
+BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
+# The clusters take their freezes side by side, so many seconds apart.
+STAGGER_SECONDS = 1
+CLIENTS, CLIENTS_AT_ONCE = 1000, 100
+FROZEN_MIRROR = "Pause: a mirror freezes"
+
+
+@contextmanager
+def started(text: str) -> Iterator[Cluster]:
+    name, address, command = text.split("=", 2)
+    port = int(address.partition(":")[0])
+    with subprocess.Popen(["sh", "-c", "exec env " + command], stdout=sys.stderr) as process:
+        try:
+            deadline = time.monotonic() + 300
+            while not is_ready(port):
+                if process.poll() is not None or time.monotonic() > deadline:
+                    sys.exit(f"{name}: the cluster did not start")
+                time.sleep(0.5)
+            cluster = Cluster(f"{name}={address}")
+            if not all(process.pid in ancestors(int(each)) for each in cluster.pids):
+                sys.exit(f"{name}: other processes listen on the ports from {port}")
+            time.sleep(2)
+            yield cluster
+        finally:
+            process.terminate()
+
+
+def ancestors(pid: int) -> Iterator[int]:
+    while pid > 1:
+        pid = int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
+        yield pid
+
+
+def is_ready(port: int) -> bool:
+    with suppress(OSError):
+        return (len(Processes(port, port + 2).pids) == 3
+                and sum(bool(each.get("running")) for each in request(port, "GET", "nodes")) == 3)
+    return False
+
+
+def number(cluster: Cluster, node: str) -> int:
+    return int(node.removeprefix("rabbit").partition("@")[0]) - cluster.port
+
+
+def raft_leader(cluster: Cluster) -> int:
+    """RabbitMQ has none that matters to these queues, so its last node stands in."""
+    nodes = cluster.request("GET", "nodes")
+    return next((number(cluster, each["name"]) for each in nodes if each.get("raft_leader")), 2)
+
+
+@dataclass
+class Fault:
+    """Nodes count from the Raft leader, which is 0."""
+    name: str
+    signal: int
+    victim: int
+    leader: int
+    publisher: int
+
+
+FAULTS = [
+    Fault(FROZEN_MIRROR, signal.SIGSTOP, victim=2, leader=1, publisher=0),
+    Fault("Pause: a mirror freezes that leads Raft", signal.SIGSTOP, victim=0, leader=1, publisher=2),
+    Fault("Pause: the leader freezes, and leads Raft", signal.SIGSTOP, victim=0, leader=0, publisher=1),
+    Fault("Pause: the leader is killed, and leads Raft", signal.SIGKILL, victim=0, leader=0, publisher=1),
+]
+
+
+def await_mirrors(cluster: Cluster, count: int) -> None:
+    """Quorum queues have no such column, and their followers need no waiting for."""
+    def synchronised() -> int:
+        queues = cluster.request("GET", "queues/%2f?columns=synchronised_slave_nodes")
+        return sum(len(each.get("synchronised_slave_nodes") or []) == 2 for each in queues)
+
+    while not cluster.arguments and synchronised() < count:
+        time.sleep(2)
+
+
+def confirms_during(cluster: Cluster, fault: Fault, delay: float, count: int) -> list[float]:
+    """One publisher waits for each confirm, and takes the queues in turn. Returns the seconds since the fault."""
+    time.sleep(delay)
+    first = raft_leader(cluster)
+    victim, leader, publisher = ((first + each) % 3 for each in (fault.victim, fault.leader, fault.publisher))
+    queues = [f"ha.pause.{time.time_ns()}.{each}" for each in range(count)]
+    cluster.declare_many(queues, leader)
+    if count > 1:
+        await_mirrors(cluster, count)
+    pid = int(Processes(cluster.port + victim, cluster.port + victim).pids.pop())
+    lasts = FREEZE_SECONDS if fault.signal == signal.SIGSTOP else 0
+    with cluster.channel(publisher) as channel:
+        def publish(queue: str) -> None:
+            channel.basic_publish("", queue, bytes(1000), pika.BasicProperties(delivery_mode=2), mandatory=True)
+
+        publish(queues[0])
+        start = time.monotonic() + BEFORE_SECONDS
+        threading.Timer(BEFORE_SECONDS, os.kill, [pid, fault.signal]).start()
+        if lasts:
+            threading.Timer(BEFORE_SECONDS + lasts, os.kill, [pid, signal.SIGCONT]).start()
+        times = [-float(BEFORE_SECONDS)]
+        for queue in cycle(queues):
+            with suppress(pika.exceptions.NackError, pika.exceptions.UnroutableError):
+                publish(queue)
+                times.append(time.monotonic() - start)
+            if times[-1] > lasts + AFTER_SECONDS:
+                break
+            time.sleep(0.005)
+    return times
+
+
+def report_pause(scenario: str, cluster: Cluster, times: list[float]) -> None:
+    report(scenario, "s", cluster, max(later - earlier for earlier, later in zip(times, times[1:])))
+
+
+def pauses(clusters: list[Cluster], chart_file: str | None) -> None:
+    for fault in FAULTS:
+        is_freeze = fault.signal == signal.SIGSTOP
+        with ProcessPoolExecutor(len(clusters) if is_freeze else 1) as pool:
+            runs = [pool.submit(confirms_during, each, fault, STAGGER_SECONDS * place if is_freeze else 0, 1)
+                    for place, each in enumerate(clusters)]
+        for cluster, run in zip(clusters, runs):
+            report_pause(fault.name, cluster, run.result())
+        if chart_file and fault.name == FROZEN_MIRROR:
+            confirms = {cluster.name: run.result() for cluster, run in zip(clusters, runs)}
+            Path(chart_file).write_text("\n".join(chart.timeline(confirms, FREEZE_SECONDS)) + "\n")
+
+
+async def storm(port: int) -> float:
+    """Each client connects, declares an exclusive queue, binds it three times and consumes."""
+    async def answer(call: Callable[..., object], *words: object, name: str = "callback", **options: object) -> Any:
+        result = asyncio.get_running_loop().create_future()
+        call(*words, **{name: result.set_result}, **options)
+        return await asyncio.wait_for(result, 240)
+
+    async def arrive(client: int) -> Any:
+        async with places:
+            address = pika.ConnectionParameters(
+                "127.0.0.1", port + client % 3, heartbeat=0, stack_timeout=120, socket_timeout=120)
+            connection = await answer(AsyncioConnection, address, name="on_open_callback")
+            channel = await answer(connection.channel, name="on_open_callback")
+            queue = (await answer(channel.queue_declare, "", exclusive=True)).method.queue
+            for key in (f"host.{client}", f"zone.{client % 10}.*", "all.#"):
+                await answer(channel.queue_bind, queue, "amq.topic", key)
+            await answer(channel.basic_consume, queue, lambda *_: None)
+            return connection
+
+    async def leave(connection: Any) -> None:
+        closed = asyncio.Event()
+        connection.add_on_close_callback(lambda *_: closed.set())
+        connection.close()
+        await asyncio.wait_for(closed.wait(), 240)
+
+    places, start = asyncio.Semaphore(CLIENTS_AT_ONCE), time.monotonic()
+    connections = await asyncio.gather(*map(arrive, range(CLIENTS)))
+    seconds = time.monotonic() - start
+    await asyncio.gather(*map(leave, connections))
+    return seconds
+
+
+def cold(cluster: Cluster) -> None:
+    report("New nodes: publish 1 KB and wait", "ms", cluster, confirm(cluster, 1000, COLD_SECONDS))
+    report("New nodes: exclusive queue", "ms", cluster, exclusive_queue(cluster, COLD_SECONDS))
+    report("1,000 clients return at once", "s", cluster, asyncio.run(storm(cluster.port)))
+
+
+def warm(clusters: list[Cluster], class_path: str, options: argparse.Namespace) -> None:
+    for cluster in clusters:
+        exclusive_queue(cluster, options.warm_up)
+    for cluster in clusters * options.rounds:
+        report("Warm: exclusive queue", "ms", cluster, exclusive_queue(cluster))
+    for cluster in clusters:
+        cpu_micros(cluster, class_path, options.warm_up)
+    for cluster in clusters * options.rounds:
+        report("Warm: CPU per message", "µs", cluster, cpu_micros(cluster, class_path))
+
+
+def many_queues(text: str, count: int) -> None:
+    for fault in FAULTS:
+        with started(text) as cluster:
+            report_pause(f"{fault.name}, {count:,} queues", cluster, confirms_during(cluster, fault, 0, count))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("clusters", nargs="+")
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--chart", help="an SVG file for the confirms during the last freeze of a mirror")
+    parser.add_argument("--perf-test", help="the class path of PerfTest; adds the rows for warm nodes")
+    parser.add_argument("--warm-up", type=int, default=30, help="seconds of each load before these rows")
+    parser.add_argument("--queues", type=int, help="only the pauses, with so many queues on one leader")
+    options = parser.parse_args()
+    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+    for round_ in range(1, options.rounds + 1):
+        with ExitStack() as running:
+            clusters = []
+            for text in options.clusters:
+                if options.queues:
+                    many_queues(text, options.queues)
+                else:
+                    clusters.append(running.enter_context(started(text)))
+                    cold(clusters[-1])
+            if options.perf_test and round_ == options.rounds:
+                warm(clusters, options.perf_test, options)
+            if clusters:
+                pauses(clusters, options.chart)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,31 @@
+#!/bin/sh
+# Runs three nodes of RabbitMQ until it is ended, with the names and ports of benchmarks/cluster.sh. PREFIX is a conda
+# environment with rabbitmq-server.
+set -eu
+port=${1:?usage: benchmarks/rabbitmq.sh PORT PREFIX}
+prefix=${2:?usage: benchmarks/rabbitmq.sh PORT PREFIX}
+data=$(mktemp -d)
+export PATH="$prefix/bin:$PATH" HOME="$data" ERL_EPMD_PORT=$((port + 11000)) ERL_EPMD_ADDRESS=127.0.0.1
+epmd &
+epmd=$!
+trap 'kill -9 $(cat "$data"/*.pid) $epmd || true; wait; rm -rf "$data"' EXIT
+trap exit INT TERM
+
+(umask 377 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/.erlang.cookie")
+echo '[rabbitmq_management].' >"$data/plugins"
+for each in $port $((port + 1)) $((port + 2)); do
+  cat >"$data/$each.conf" <<CONF
+listeners.tcp.default = 127.0.0.1:$each
+management.tcp.ip = 127.0.0.1
+management.tcp.port = $((each + 10000))
+cluster_formation.peer_discovery_backend = classic_config
+cluster_formation.classic_config.nodes.1 = rabbit$port@localhost
+cluster_formation.classic_config.nodes.2 = rabbit$((port + 1))@localhost
+cluster_formation.classic_config.nodes.3 = rabbit$((port + 2))@localhost
+CONF
+  RABBITMQ_NODENAME=rabbit$each@localhost RABBITMQ_DIST_PORT=$((each + 20000)) RABBITMQ_CONFIG_FILE=$data/$each.conf \
+    RABBITMQ_MNESIA_BASE=$data/$each RABBITMQ_LOG_BASE=$data/$each RABBITMQ_PID_FILE=$data/$each.pid \
+    RABBITMQ_ENABLED_PLUGINS_FILE=$data/plugins RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}' \
+    "$prefix/lib/rabbitmq/sbin/rabbitmq-server" &
+done
+wait
