@@ -87,6 +87,11 @@ public final class ClusterAlarms implements PeerService, PeerListener {
             }
 
             @Override
+            public boolean hasEnded(NodeName node, long boot) {
+                return liveness.hasEnded(node, boot);
+            }
+
+            @Override
             public void onChange(Runnable task) {
                 liveness.onChange(task);
                 suspensionListeners.add(task);

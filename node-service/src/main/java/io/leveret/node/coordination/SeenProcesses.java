@@ -27,6 +27,7 @@ public final class SeenProcesses implements Liveness, PeerListener, MembershipLi
     /** The boot on the last link to each node, until that process has ended. */
     private final Map<NodeName, Long> proved = new ConcurrentHashMap<>();
 
+    private final Map<NodeName, Long> ended = new ConcurrentHashMap<>();
     private volatile @Nullable Membership membership;
 
     /**
@@ -59,6 +60,11 @@ public final class SeenProcesses implements Liveness, PeerListener, MembershipLi
     }
 
     @Override
+    public boolean hasEnded(NodeName node, long boot) {
+        return Long.valueOf(boot).equals(ended.get(node));
+    }
+
+    @Override
     public void onChange(Runnable task) {
         tasks.add(task);
     }
@@ -80,12 +86,14 @@ public final class SeenProcesses implements Liveness, PeerListener, MembershipLi
     @Override
     public void processEnded(PeerLink link) {
         proved.remove(link.peer(), link.peerBoot());
+        ended.put(link.peer(), link.peerBoot());
         changed();
     }
 
     @Override
     public void linkUp(PeerLink link) {
         proved.put(link.peer(), link.peerBoot());
+        ended.remove(link.peer());
         changed();
     }
 

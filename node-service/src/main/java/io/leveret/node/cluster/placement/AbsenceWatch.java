@@ -134,6 +134,11 @@ final class AbsenceWatch {
                 && (seenBoot == null || seenBoot != report.boot());
     }
 
+    /** Whether the report rests on more than silence, which this node's own pause would also cause. */
+    boolean isProved(NodeDown report) {
+        return liveness.hasEnded(report.node(), report.boot());
+    }
+
     /** The node was recorded as down after a report. */
     void reported(NodeDown report) {
         Watched watched = nodes.get(report.node());

@@ -14,6 +14,11 @@ public interface Liveness {
         return false;
     }
 
+    /** Whether the host of this process refuses connections to it. */
+    default boolean hasEnded(NodeName node, long boot) {
+        return false;
+    }
+
     /** Adds a task that runs whenever an answer may have changed. It must not block. */
     void onChange(Runnable task);
 }

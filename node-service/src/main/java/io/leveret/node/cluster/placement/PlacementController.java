@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.placement;
 
+import java.util.concurrent.CompletableFuture;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
@@ -461,11 +462,11 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Asks the majority before a node is reported. A node that was frozen sees no other node when it wakes up. The
+     * Asks the majority before a silent node is reported. A node that was frozen sees no other node when it wakes up. The
      * answer tells it whether it is still the Raft leader. Meanwhile it also hears which nodes are alive.
      */
     private void report(NodeDown down) {
-        store.clusterUpToDate()
+        (absences.isProved(down) ? CompletableFuture.completedStage(store.cluster()) : store.clusterUpToDate())
                 .whenComplete((image, failure) -> executor.execute(() -> {
                     if (failure != null || !leads() || !absences.isStillAbsent(image, down)) {
                         reporting.remove(down.node());
