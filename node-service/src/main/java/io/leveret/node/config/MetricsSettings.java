@@ -14,6 +14,7 @@ public final class MetricsSettings {
     private static final String PORT = "LEVERET_METRICS_PORT";
     private static final String PATH = "LEVERET_METRICS_PATH";
     private static final String TLS_PORT = "LEVERET_METRICS_TLS_PORT";
+    private static final String TLS_BIND = "LEVERET_METRICS_TLS_BIND";
     private static final String NEED = "LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT";
     private static final String NONE = "none";
 
@@ -39,7 +40,8 @@ public final class MetricsSettings {
         if (!path.matches("/[\\w./~-]*")) {
             throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /metrics"));
         }
-        String address = settings.ownAddress("LEVERET_METRICS_BIND", settings.text("LEVERET_BIND", "0.0.0.0"));
+        String bind = tls != null && settings.given(TLS_BIND) != null ? TLS_BIND : "LEVERET_METRICS_BIND";
+        String address = settings.ownAddress(bind, settings.text("LEVERET_BIND", "0.0.0.0"));
         return new MetricsEndpoint(
                 new InetSocketAddress(address, port),
                 path.replaceFirst("/+$", ""),

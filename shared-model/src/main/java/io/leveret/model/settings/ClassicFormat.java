@@ -7,6 +7,7 @@ import io.leveret.model.settings.ErlangTerm.Tuple;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads {@code rabbitmq.config} and {@code advanced.config}: a list with the settings of each application of RabbitMQ, as
@@ -47,6 +48,8 @@ final class ClassicFormat {
             "default_permissions.1", "default_permissions.configure",
             "default_permissions.2", "default_permissions.write",
             "default_permissions.3", "default_permissions.read");
+
+    private static final int IPV6_GROUPS = 8;
 
     private final String file;
     private final SettingMap into;
@@ -121,9 +124,19 @@ final class ClassicFormat {
         } else if (!elements.isEmpty() && elements.get(0) instanceof Sequence first) {
             addList(place, key, first.elements()); // {[nodes], disc}: the type of the nodes says nothing here
         } else {
-            boolean isAddress = elements.stream().allMatch(Digits.class::isInstance);
-            put(place, key, elements.stream().map(ErlangTerm::word).collect(Collectors.joining(isAddress ? "." : ":")));
+            put(place, key, joined(elements));
         }
+    }
+
+    /** A tuple of numbers is an IP address. */
+    private static String joined(List<ErlangTerm> elements) {
+        Stream<String> words = elements.stream().map(ErlangTerm::word);
+        if (!elements.stream().allMatch(Digits.class::isInstance)) {
+            return words.collect(Collectors.joining(":"));
+        }
+        return elements.size() == IPV6_GROUPS
+                ? words.map(each -> Integer.toHexString(Integer.parseInt(each))).collect(Collectors.joining(":"))
+                : words.collect(Collectors.joining("."));
     }
 
     private void addList(String place, String key, List<ErlangTerm> elements) {
@@ -145,7 +158,7 @@ final class ClassicFormat {
     }
 
     private void put(String place, String key, String value) {
-        String full = COMPLETED.getOrDefault(key, key);
+        String full = COMPLETED.getOrDefault(key, key).replace("prometheus.ssl.ssl_opts.", "prometheus.ssl.");
         boolean isCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
         boolean isWithoutLimit = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
         into.putTerm(new Setting(place, isCategory ? full + ".level" : full, isWithoutLimit ? "0" : value));

@@ -82,13 +82,17 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         files.read();
         Variables names = new Variables(environment, settings, variables, remarks);
         names.read();
-        Path plugins = files.plugins();
-        if (plugins != null) {
-            names.plugins(plugins);
-        }
+
         boolean isLongName = Variables.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
         Discovery discovery = new Discovery(host, isLongName, remarks);
+        Listeners listeners = new Listeners(environment, settings, variables, remarks);
+        listeners.preferServedAdminPort();
         new Translation(variables, remarks, discovery).translate(settings);
+        listeners.complete();
+        Path plugins = files.plugins();
+        if (plugins != null) {
+            listeners.warnOfMetricsWithout(names.plugins(plugins), String.valueOf(plugins.getFileName()));
+        }
         identify(environment, variables, discovery);
         String cookie =
                 environment.getOrDefault("RABBITMQ_ERLANG_COOKIE", environment.getOrDefault("RABBITMQ_ERL_COOKIE", ""));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Settings in the order in which they were read. Of two settings with one key, the later one wins. */
 final class SettingMap {
@@ -39,6 +40,16 @@ final class SettingMap {
 
     boolean has(String key) {
         return byKey.containsKey(key);
+    }
+
+    /** Whether there is this key, or one below it. */
+    boolean hasAny(String key) {
+        return byKey.keySet().stream().anyMatch(each -> each.equals(key) || each.startsWith(key + "."));
+    }
+
+    @Nullable
+    Setting get(String key) {
+        return byKey.get(key);
     }
 
     Collection<Setting> all() {

@@ -1,19 +1,17 @@
 package io.leveret.model.settings;
 
 import io.leveret.model.ByteSize;
+import io.leveret.model.Networks;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Turns settings of RabbitMQ into variables of Leveret, as the catalogue says. */
 final class Translation {
-    private static final String VERIFY = "LEVERET_TLS_VERIFY_PEER";
-    private static final String ADMIN_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
-    private static final String ADMIN_VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String NONE = "none";
     private static final String UNLIMITED = "infinity";
     /** A node takes no higher limit. */
@@ -25,14 +23,12 @@ final class Translation {
     private final Map<String, List<String>> lists = new LinkedHashMap<>();
     private final Set<String> loopbackUsers = new TreeSet<>(Set.of("guest"));
     private final Set<String> tags = new TreeSet<>();
-    private final Set<String> isNone = new TreeSet<>();
+
     private final VhostDefaults forVhosts = new VhostDefaults();
     private final List<Setting> writtenForVhosts = new ArrayList<>();
     private final Discovery discovery;
     private boolean hasLoopbackUsers;
     private boolean hasTags;
-    private boolean isAdminPlain;
-    private @Nullable Setting adminTlsPort;
 
     Translation(Map<String, String> variables, SettingsReport remarks, Discovery discovery) {
         this.variables = variables;
@@ -55,17 +51,13 @@ final class Translation {
         }
         lists.forEach((variable, values) -> variables.put(variable, String.join(",", values)));
         vhostDefaults();
-        if (isNone.contains("listeners.tcp")) {
-            variables.put("LEVERET_AMQP_PORT", NONE);
-        }
+
         if (hasLoopbackUsers) {
             variables.put("LEVERET_LOOPBACK_USERS", loopbackUsers.isEmpty() ? NONE : String.join(",", loopbackUsers));
         }
         if (hasTags) {
             variables.put("LEVERET_DEFAULT_USER_TAGS", tags.isEmpty() ? NONE : String.join(",", tags));
         }
-        tls(settings);
-        adminTls();
     }
 
     /** RabbitMQ takes any key in a file of terms, and people tune its insides there. */
@@ -119,20 +111,18 @@ final class Translation {
             change(tags, key.substring(key.indexOf('.') + 1), value);
         } else {
             switch (key) {
-                case "listeners.tcp", "listeners.ssl", "ssl_options" -> isNone.add(key);
-                case "ssl_options.verify" -> variables.put(VERIFY, String.valueOf(value.equals("verify_peer")));
+                case "distribution.listener.interface" -> clusterInterface(setting, variable);
                 case "queue_leader_locator" ->
                     variables.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
-                case "management.ssl.verify", "management.listener.ssl_opts.verify" ->
-                    variables.put(ADMIN_VERIFY, String.valueOf(value.equals("verify_peer")));
-                case "management.ssl.port" -> adminTlsPort = setting;
-                case "management.listener.ssl" -> isAdminPlain = value.equals("false");
+                case "ssl_options.verify", "management.ssl.verify", "management.listener.ssl_opts.verify" ->
+                    variables.put(variable, String.valueOf(value.equals("verify_peer")));
+
                 case "max_message_size" -> messageSize(setting, value, variable);
                 case "connection_max", "ranch_connection_max" -> variables.merge(variable, value, Translation::lower);
                 case "default_queue_type" -> variables.put(variable, value.contains("quorum") ? "quorum" : "classic");
                 case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
-                    // The others ask for what a node does in any case.
+                    // The others count in Listeners, or ask for what a node does in any case.
                 }
             }
         }
@@ -196,22 +186,15 @@ final class Translation {
         }
     }
 
-    /** A node opens its port with TLS when it has a certificate. RabbitMQ needs a listener, too. */
-    private void tls(SettingMap settings) {
-        boolean isOpen = variables.containsKey("LEVERET_TLS_PORT") && !isNone.contains("listeners.ssl");
-        if (!isOpen) {
-            settings.all().stream()
-                    .filter(each -> each.key().matches("ssl_options\\.(certfile|verify)"))
-                    .forEach(each -> remarks.withoutEffect(each, "no port has TLS without listeners.ssl"));
-            variables
-                    .keySet()
-                    .removeIf(
-                            each -> each.contains("_TLS_") && !each.contains("_ADMIN_") && !each.contains("_METRICS_"));
-            return;
-        }
-        if (!"true".equals(variables.get(VERIFY))) {
-            variables.remove("LEVERET_TLS_CA"); // it checks clients only
-            variables.remove("LEVERET_TLS_FAIL_IF_NO_PEER_CERT");
+    /** All addresses are Erlang's default, so the line means no more than its absence. */
+    private void clusterInterface(Setting setting, String variable) {
+        if (Networks.address(setting.value())
+                .filter(InetAddress::isAnyLocalAddress)
+                .isPresent()) {
+            remarks.withoutEffect(
+                    setting, "the inter-node ports listen on one address, that of the host in the node name");
+        } else {
+            variables.put(variable, setting.value());
         }
     }
 
@@ -220,20 +203,6 @@ final class Translation {
             remarks.missing(setting, "versions before TLS 1.2 are not offered");
         } else {
             lists.computeIfAbsent(variable, key -> new ArrayList<>()).add(setting.value());
-        }
-    }
-
-    /** The admin has one port, which speaks HTTPS when it has a certificate. */
-    private void adminTls() {
-        Setting port = adminTlsPort;
-        if (port == null) {
-            if (isAdminPlain) {
-                variables.remove(ADMIN_CERTIFICATE);
-            }
-        } else if (!variables.containsKey(ADMIN_CERTIFICATE)) {
-            remarks.fault(port, "HTTPS needs management.ssl.certfile and management.ssl.keyfile");
-        } else if (variables.put("LEVERET_ADMIN_PORT", port.value()) != null) {
-            remarks.missing(port, "the admin has one port, so the one without TLS stays closed");
         }
     }
 }

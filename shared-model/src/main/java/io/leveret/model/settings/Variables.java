@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the environment variables of RabbitMQ and its images. They win over the files. */
+/** Reads the environment variables of RabbitMQ and its images. Most of them win over the files. */
 final class Variables {
     private static final String PREFIX = "RABBITMQ_";
     private static final String FROM_FILE = "_FILE";
@@ -117,14 +117,19 @@ final class Variables {
         }
     }
 
-    /** {@code RABBITMQ_NODE_PORT} takes the place of all listeners. */
+    /** As in RabbitMQ, these variables only describe the listener of a node whose files name none. */
     private void listener() {
         String port = first("RABBITMQ_NODE_PORT", "RABBITMQ_NODE_PORT_NUMBER");
         String address = given("RABBITMQ_NODE_IP_ADDRESS");
-        if (port != null || address != null) {
-            settings.clear("listeners.tcp");
-            String prefix = address == null ? "" : address + ":";
-            put("RABBITMQ_NODE_PORT", "listeners.tcp.default", prefix + (port == null ? "5672" : port));
+        if (port == null && address == null) {
+            return;
+        }
+        String name = port == null ? "RABBITMQ_NODE_IP_ADDRESS" : "RABBITMQ_NODE_PORT";
+        if (settings.hasAny("listeners.tcp")) {
+            remarks.withoutEffect(new Setting(name, name, ""), "listeners.tcp takes precedence");
+        } else {
+            String prefix = address == null || address.equals("auto") ? "" : address + ":";
+            put(name, "listeners.tcp.default", prefix + (port == null ? "5672" : port));
         }
     }
 
@@ -140,21 +145,27 @@ final class Variables {
         if (first("RABBITMQ_SSL_CERTFILE", "RABBITMQ_SSL_CERTFILE_FILE") != null) {
             settings.clear("listeners.tcp");
             put("RABBITMQ_SSL_CERTFILE", "listeners.tcp", "none");
-            put("RABBITMQ_SSL_CERTFILE", "listeners.ssl.default", "5671");
+            if (!settings.hasAny("listeners.ssl")) {
+                put("RABBITMQ_SSL_CERTFILE", "listeners.ssl.default", "5671");
+            }
         }
     }
 
     /** The plugins in a file such as {@code [rabbitmq_management,rabbitmq_shovel].} */
-    void plugins(Path file) {
+    List<String> plugins(Path file) {
         String name = String.valueOf(file.getFileName());
         String text = SettingsText.read(file, remarks);
         try {
             if (!text.isBlank() && ErlangTermReader.read(text) instanceof ErlangTerm.Sequence list) {
-                list.elements().forEach(each -> plugin(name, each.word()));
+                List<String> plugins =
+                        list.elements().stream().map(ErlangTerm::word).toList();
+                plugins.forEach(each -> plugin(name, each));
+                return plugins;
             }
         } catch (NotATermException e) {
             remarks.faults().add(name + ":" + e.line() + " " + e.getMessage());
         }
+        return List.of();
     }
 
     private void plugin(String place, String name) {

@@ -251,6 +251,20 @@ class RabbitMqSettingsTest {
     }
 
     @Test
+    void aListOfOnlyTheFirstNodeLetsHostsStartOneAtATime() throws IOException {
+        write(
+                "rabbitmq.conf",
+                "cluster_formation.classic_config.nodes.0 = rabbit@mq1\ncluster_formation.classic_config.nodes.1 = rabbit@mq2");
+        write("advanced.config", "[{rabbit, [{cluster_nodes, {['rabbit@mq1'], disc}}]}].");
+
+        assertThat(read().environment())
+                .containsEntry("LEVERET_INITIAL_MEMBERS", "rabbit@mq1=mq1")
+                .containsEntry("LEVERET_CLUSTER_INTERFACE", "mq1")
+                .doesNotContainKey("LEVERET_JOIN");
+        assertThat(RabbitMqSettings.read(environment, "mq2").environment()).containsEntry("LEVERET_JOIN", "mq1");
+    }
+
+    @Test
     void aNodeJoinsTheNodeThatItsImageNamesUnlessItIsThatNode() {
         environment.put("RABBITMQ_CLUSTER_NODE_NAME", "rabbit@stats");
         assertThat(value("LEVERET_JOIN")).isEqualTo("stats");
@@ -297,7 +311,7 @@ class RabbitMqSettingsTest {
 
     @Test
     void pluginsThatAreMissingAreNoReasonNotToStart() throws IOException {
-        write("enabled_plugins", "[rabbitmq_management,rabbitmq_mqtt].");
+        write("enabled_plugins", "[rabbitmq_prometheus,rabbitmq_mqtt].");
 
         assertThat(read().remarks()).singleElement().asString().contains("rabbitmq_mqtt", "plugin");
     }

@@ -33,7 +33,8 @@ class SchemaKeysTest {
             "default_policies.operator.one.vhost_pattern",
             "log.console",
             "management.listener.ssl",
-            "ssl_options");
+            "ssl_options",
+            "ssl_options.fail_if_no_peer_cert");
 
     @TempDir
     private Path folder;
