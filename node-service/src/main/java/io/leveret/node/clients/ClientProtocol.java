@@ -1,5 +1,6 @@
 package io.leveret.node.clients;
 
+import io.leveret.model.Networks;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -41,6 +42,10 @@ public interface ClientProtocol {
     @Nullable
     TlsConfig tls();
 
-    /** Begins a connection, after its TLS handshake. */
+    /** Who must send a header of the PROXY protocol; null if that protocol is off. */
+    @Nullable
+    Networks proxies();
+
+    /** Begins a connection, after its PROXY header and its TLS handshake. */
     Connection open(Channel socket, SerialExecutor executor, ClientServer server);
 }

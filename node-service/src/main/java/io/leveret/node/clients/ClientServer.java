@@ -1,5 +1,6 @@
 package io.leveret.node.clients;
 
+import io.leveret.model.Networks;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.FaultHandler;
 import io.leveret.node.runtime.HeapShare;
@@ -116,6 +117,11 @@ public final class ClientServer implements AutoCloseable {
     public synchronized int start() {
         int port = 0;
         for (ClientProtocol protocol : protocols) {
+            if (Networks.ALL.equals(protocol.proxies())) {
+                LOG.warn(
+                        "the PROXY protocol is on, and whoever reaches the {} ports can claim any client address. List your proxies in LEVERET_TRUSTED_PROXIES",
+                        protocol.names().inLogs());
+            }
             for (InetSocketAddress address : protocol.addresses()) {
                 port = listen(protocol, address, null);
             }
@@ -168,12 +174,13 @@ public final class ClientServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel socket) {
                         limit.accepted(socket);
-                        if (tls != null) {
-                            socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsGreeting());
+                        Networks proxies = protocol.proxies();
+                        if (proxies == null) {
+                            addHandlers(socket, protocol, tls);
+                        } else {
+                            socket.pipeline()
+                                    .addLast(new ProxyGreeting(proxies, () -> addHandlers(socket, protocol, tls)));
                         }
-                        socket.pipeline()
-                                .addLast(new SocketHandler(
-                                        executor -> protocol.open(socket, executor, ClientServer.this), loops, faults));
                     }
                 });
         ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
@@ -187,6 +194,13 @@ public final class ClientServer implements AutoCloseable {
         int port = ((InetSocketAddress) bound.localAddress()).getPort();
         LOG.info("listening for {}{} on port {}", protocol.names().inLogs(), tls == null ? "" : " with TLS", port);
         return port;
+    }
+
+    private void addHandlers(Channel socket, ClientProtocol protocol, @Nullable TlsConfig tls) {
+        if (tls != null) {
+            socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsGreeting());
+        }
+        socket.pipeline().addLast(new SocketHandler(executor -> protocol.open(socket, executor, this), loops, faults));
     }
 
     private static SslHandler tlsHandler(TlsConfig tls) {

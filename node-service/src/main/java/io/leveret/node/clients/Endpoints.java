@@ -1,6 +1,7 @@
 package io.leveret.node.clients;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The two ends of a client connection, and the TLS session between them.
  *
  * @param remote the client's address
- * @param local the address of this node that the client has reached
+ * @param local the address of this node, or of its proxy, that the client has reached
  * @param tls null for a connection without TLS
  */
 public record Endpoints(
@@ -16,12 +17,25 @@ public record Endpoints(
         InetSocketAddress local,
         @Nullable TlsSession tls,
         ClientProtocol.Names protocol) {
+    private static final AttributeKey<InetSocketAddress> CLIENT = AttributeKey.valueOf("proxied client");
+    private static final AttributeKey<InetSocketAddress> PROXY = AttributeKey.valueOf("proxy's listener");
+
     public static Endpoints of(Channel socket, ClientProtocol.Names protocol) {
         return new Endpoints(
-                (InetSocketAddress) socket.remoteAddress(),
-                (InetSocketAddress) socket.localAddress(),
+                client(socket),
+                socket.hasAttr(PROXY) ? socket.attr(PROXY).get() : (InetSocketAddress) socket.localAddress(),
                 TlsSession.of(socket),
                 protocol);
+    }
+
+    /** A proxy has named the ends of the client's own connection, which count instead of the socket's. */
+    static void proxied(Channel socket, InetSocketAddress client, InetSocketAddress reached) {
+        socket.attr(CLIENT).set(client);
+        socket.attr(PROXY).set(reached);
+    }
+
+    static InetSocketAddress client(Channel socket) {
+        return socket.hasAttr(CLIENT) ? socket.attr(CLIENT).get() : (InetSocketAddress) socket.remoteAddress();
     }
 
     /** {@code host:port -> host:port}, the client first: the connection's name in logs and listings. */

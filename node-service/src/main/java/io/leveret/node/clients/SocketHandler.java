@@ -108,7 +108,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException || cause instanceof DecoderException || DirectMemory.isExhausted(cause)) {
-            LOG.info("connection from {} ended: {}", ctx.channel().remoteAddress(), Causes.describe(cause));
+            LOG.info("connection from {} ended: {}", Endpoints.client(ctx.channel()), Causes.describe(cause));
             ctx.close();
         } else {
             broken(ctx.channel(), cause);
@@ -122,7 +122,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
             faults.fatal("failed to close a client connection", cause);
             return;
         }
-        LOG.error("connection from {} is closed after an unexpected error", socket.remoteAddress(), cause);
+        LOG.error("connection from {} is closed after an unexpected error", Endpoints.client(socket), cause);
         try {
             open.broken();
         } catch (RuntimeException | Error e) {

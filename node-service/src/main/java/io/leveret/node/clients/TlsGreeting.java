@@ -49,7 +49,7 @@ final class TlsGreeting extends ChannelInboundHandlerAdapter {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        LOG.warn("TLS handshake with {} failed: {}", ctx.channel().remoteAddress(), reason(root));
+        LOG.warn("TLS handshake with {} failed: {}", Endpoints.client(ctx.channel()), reason(root));
         ctx.close();
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.Networks;
 import io.leveret.model.Values;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import java.net.InetSocketAddress;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the connections of clients.
@@ -15,11 +17,18 @@ import java.util.TreeSet;
  * @param heartbeat offered to clients; zero: none
  * @param mechanisms for logging in
  * @param queueMasterLocator for queues whose argument and policy name none
+ * @param proxies who must send a header of the PROXY protocol; null: the protocol is off
  */
 public record AmqpSettings(
-        List<InetSocketAddress> listeners, Duration heartbeat, Set<String> mechanisms, String queueMasterLocator) {
+        List<InetSocketAddress> listeners,
+        Duration heartbeat,
+        Set<String> mechanisms,
+        String queueMasterLocator,
+        @Nullable Networks proxies) {
     private static final String MECHANISMS = "LEVERET_AUTH_MECHANISMS";
     private static final String LOCATOR = "LEVERET_QUEUE_MASTER_LOCATOR";
+    private static final String PROXY_PROTOCOL = "LEVERET_PROXY_PROTOCOL";
+    private static final String PROXIES = "LEVERET_TRUSTED_PROXIES";
     private static final Set<String> LOCATORS = Set.of("client-local", "min-masters", "random");
     private static final int HEARTBEAT_USUAL = 60;
     private static final int HEARTBEAT_MAX = 65_535;
@@ -43,7 +52,24 @@ public record AmqpSettings(
                 settings.listeners("LEVERET_AMQP_PORT", PORT),
                 settings.seconds("LEVERET_HEARTBEAT", HEARTBEAT_USUAL, 0, HEARTBEAT_MAX),
                 mechanisms,
-                locator);
+                locator,
+                proxies(settings));
+    }
+
+    private static @Nullable Networks proxies(EnvironmentSettings settings) {
+        String list = settings.given(PROXIES);
+        if (!settings.flag(PROXY_PROTOCOL)) {
+            if (list != null) {
+                throw new ConfigException(
+                        PROXIES + " has no effect without " + PROXY_PROTOCOL + "=true (proxy_protocol)");
+            }
+            return null;
+        }
+        try {
+            return list == null ? Networks.ALL : new Networks(list);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(PROXIES + ": " + e.getMessage());
+        }
     }
 
     /** The port that other programs are told; 0 when there is none without TLS. */

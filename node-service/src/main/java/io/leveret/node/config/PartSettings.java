@@ -92,7 +92,8 @@ public record PartSettings(
                                 settings.clientCertificates(),
                                 settings.loginFrom(),
                                 settings.versions(),
-                                handshakes));
+                                handshakes),
+                config.amqp().proxies());
     }
 
     /** @param data the data folder, which is not the configured one when a node has a standby */

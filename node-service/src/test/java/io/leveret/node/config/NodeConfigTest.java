@@ -22,6 +22,7 @@ import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.standby.StandbySettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -267,5 +268,37 @@ class NodeConfigTest {
                 "127.0.0.1:5671,0.0.0.0:5671")));
         assertThat(tls.versions()).containsExactly("TLSv1.3");
         assertThat(tls.listeners()).containsExactly(new InetSocketAddress("0.0.0.0", 5671));
+    }
+
+    @Test
+    void eachMetricsPortHasItsOwnAddress() {
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "LEVERET_METRICS_PORT", "15692",
+                "LEVERET_METRICS_BIND", "127.0.0.1",
+                "LEVERET_METRICS_TLS_PORT", "15691",
+                "LEVERET_METRICS_TLS_CERTIFICATE", "c",
+                "LEVERET_METRICS_TLS_KEY", "k"));
+        assertThat(MetricsSettings.read(new EnvironmentSettings(environment)))
+                .extracting(each -> each.address().getHostString())
+                .containsExactly("127.0.0.1", "127.0.0.1");
+
+        environment.put("LEVERET_METRICS_TLS_BIND", "0.0.0.0");
+        assertThat(MetricsSettings.read(new EnvironmentSettings(environment)))
+                .extracting(each -> each.address().getHostString())
+                .containsExactly("127.0.0.1", "0.0.0.0");
+    }
+
+    @Test
+    void trustedProxiesAreAddressesAndNeedTheProxyProtocol() {
+        Map<String, String> environment = new HashMap<>(Map.of("LEVERET_TRUSTED_PROXIES", "10.0.0.0/8, haproxy"));
+        EnvironmentSettings settings = new EnvironmentSettings(environment);
+        assertThatThrownBy(() -> AmqpSettings.read(settings)).hasMessageContaining("without LEVERET_PROXY_PROTOCOL");
+
+        environment.put("LEVERET_PROXY_PROTOCOL", "true");
+        assertThatThrownBy(() -> AmqpSettings.read(settings)).hasMessageContaining("'haproxy' is neither");
+
+        environment.put("LEVERET_TRUSTED_PROXIES", "10.0.0.0/8");
+        assertThat(AmqpSettings.read(settings).proxies().contains(InetAddress.getLoopbackAddress()))
+                .isFalse();
     }
 }

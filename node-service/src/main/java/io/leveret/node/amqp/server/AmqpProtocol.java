@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.Networks;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
@@ -27,6 +28,11 @@ public record AmqpProtocol(AmqpServerConfig config, ReplicationRequests replicat
     @Override
     public @Nullable TlsConfig tls() {
         return config.tls();
+    }
+
+    @Override
+    public @Nullable Networks proxies() {
+        return config.proxies();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.Networks;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param settleTimeoutMillis a channel is closed when a delivery stays unsettled for longer; 0: never
  * @param limits of the whole node
  * @param tls the listener with TLS; null when there is none
+ * @param proxies who must send a header of the PROXY protocol; null: the protocol is off
  */
 public record AmqpServerConfig(
         List<InetSocketAddress> addresses,
@@ -33,7 +35,8 @@ public record AmqpServerConfig(
         Set<String> mechanisms,
         long settleTimeoutMillis,
         ServerLimits limits,
-        @Nullable TlsConfig tls) {
+        @Nullable TlsConfig tls,
+        @Nullable Networks proxies) {
     /** The mechanisms for logging in that clients can use: all by default. */
     public static final Set<String> MECHANISMS = Set.of("PLAIN", "AMQPLAIN", "EXTERNAL");
 

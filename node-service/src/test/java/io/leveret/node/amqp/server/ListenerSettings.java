@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.model.Networks;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
 import java.net.InetAddress;
@@ -12,6 +13,7 @@ public final class ListenerSettings {
     private long settleTimeoutMillis = 1_800_000;
     private ServerLimits limits = ServerLimits.usual(Long.MAX_VALUE);
     private TlsConfig tls;
+    private Networks proxies;
 
     public ListenerSettings withSettleTimeout(long millis) {
         settleTimeoutMillis = millis;
@@ -26,6 +28,11 @@ public final class ListenerSettings {
 
     public ListenerSettings withTls(TlsConfig settings) {
         tls = settings;
+        return this;
+    }
+
+    ListenerSettings withProxies(Networks trusted) {
+        proxies = trusted;
         return this;
     }
 
@@ -45,6 +52,7 @@ public final class ListenerSettings {
                 AmqpServerConfig.MECHANISMS,
                 settleTimeoutMillis,
                 limits,
-                tls);
+                tls,
+                proxies);
     }
 }

@@ -68,7 +68,7 @@ final class MemoryBroker implements AutoCloseable {
         define();
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(
                 definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
-        authenticator = new Authenticator(definitions, hashing, Set.of(), System::nanoTime);
+        authenticator = new Authenticator(definitions, hashing, Set.of("guest"), System::nanoTime);
         AmqpServerConfig amqp = settings.apply(new ListenerSettings()).on(port, "golden", "rabbit1@localhost/1");
         server = new ClientServer(
                 amqp.limits(),
