@@ -5,6 +5,7 @@ import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -140,7 +141,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
                 new Transfer(plan().ackMode(), most == SourceSettings.QUEUE_LENGTH ? opened[0].messages() : most, this);
 
         LOG.info("{} is running, from {} to {}", plan().shown(), from, to);
-        notice = ignored(from, to);
+        notice = notice(from, to);
         progress.running(from, to, fault == null ? notice : fault);
         if (isPaused) {
             progress.idle(true);
@@ -151,14 +152,20 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         }
     }
 
-    private @Nullable String ignored(BrokerAddress from, BrokerAddress to) {
+    /** What is wrong with the URIs of a bridge that runs nevertheless. */
+    private @Nullable String notice(BrokerAddress from, BrokerAddress to) {
         List<String> names = Stream.concat(from.ignoredOptions().stream(), to.ignoredOptions().stream())
                 .distinct()
                 .toList();
-        if (names.isEmpty()) {
+        List<String> faults = new ArrayList<>();
+        if (!names.isEmpty()) {
+            faults.add("the URI has an invalid " + String.join(" and ", names) + ", which is ignored");
+        }
+        BrokerAddress.unverified(Stream.of(from, to)).ifPresent(faults::add);
+        if (faults.isEmpty()) {
             return null;
         }
-        String fault = "the URI has an invalid " + String.join(" and ", names) + ", which is ignored";
+        String fault = String.join("; ", faults);
         LOG.warn("{}: {}", plan().shown(), fault);
         return fault;
     }

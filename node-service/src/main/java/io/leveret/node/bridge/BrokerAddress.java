@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -107,6 +108,24 @@ public record BrokerAddress(
             throw new InvalidAddressException("is not valid: " + e.getReason());
         } catch (IllegalArgumentException e) {
             throw new InvalidAddressException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A sentence for the status of a link with these addresses, if one has TLS but accepts any certificate. */
+    public static Optional<String> unverified(Stream<BrokerAddress> addresses) {
+        return addresses
+                .filter(BrokerAddress::isUnverified)
+                .findFirst()
+                .map(each -> "the TLS certificate of " + each.shown()
+                        + " is not verified. Add cacertfile or verify=verify_peer to the URI");
+    }
+
+    private boolean isUnverified() {
+        try {
+            ClientTls tls = isLocal ? null : settings().tls();
+            return tls != null && !tls.isVerifying();
+        } catch (InvalidAddressException e) {
+            return false; // it never connects, and the status says why
         }
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.Values;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -30,8 +31,12 @@ public record HostUri(
         String rawQuery) {
     private static final Pattern HOST = Pattern.compile("[a-zA-Z]++://(?:[^/?#@]*+@)?+([^/?#:]*+)");
 
+    private static final Pattern PARTS = Pattern.compile("([a-zA-Z]++://(?:[^/?#@]*+@)?+)([^/?#]*+)([^?]*+)(.*+)");
+    private static final Pattern UNSAFE = Pattern.compile("[\\^|{}\\[\\]\\\\\"<>`]");
+
     /** @throws URISyntaxException when the text is no URI with a host; only its reason is free of the password */
-    public static HostUri parse(String text) throws URISyntaxException {
+    public static HostUri parse(String given) throws URISyntaxException {
+        String text = escaped(given);
         Matcher host = HOST.matcher(text);
         boolean hasUnderscore = host.lookingAt() && host.group(1).contains("_");
         URI uri = new URI(
@@ -56,6 +61,23 @@ public record HostUri(
                 uri.getPort(),
                 Objects.requireNonNullElse(uri.getRawPath(), ""),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""));
+    }
+
+    /**
+     * RabbitMQ takes characters literally that {@link URI} refuses. A space is allowed only in the path, because a password is
+     * hidden in logs and listings only up to the first one.
+     */
+    private static String escaped(String text) {
+        Matcher parts = PARTS.matcher(text);
+        return parts.matches()
+                ? withoutUnsafe(parts.group(1))
+                        + parts.group(2)
+                        + withoutUnsafe(parts.group(3).replace(" ", "%20") + parts.group(4))
+                : text;
+    }
+
+    private static String withoutUnsafe(String part) {
+        return UNSAFE.matcher(part).replaceAll(found -> PercentEncoding.encode(found.group()));
     }
 
     /** The query parameters. The first of a name counts, but all for auth_mechanism are joined with spaces. */

@@ -106,4 +106,17 @@ class BrokerAddressTest {
         assertThat(List.of(client.password(), client.port(), client.vhost()))
                 .isEqualTo(List.of("open:ses:ame", 7673, "a:b"));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a^b", "a|b", "a{b}", "a[b]", "a\\b", "a\"b", "<a>", "a`b"})
+    void charactersThatRabbitMqTakesLiterallyNeedNoEncoding(String word) throws Exception {
+        BrokerAddress address =
+                BrokerAddress.parse("amqps://" + word + ":" + word + "@[::1]/my " + word + "?password=" + word);
+
+        ClientSettings client = address.settings();
+        assertThat(List.of(client.user(), client.password(), client.tls().keyPassword()))
+                .containsOnly(word);
+        assertThat(address.shown()).isEqualTo("amqps://[::1]/my " + word);
+        assertThat(client.vhost()).isEqualTo("my " + word);
+    }
 }

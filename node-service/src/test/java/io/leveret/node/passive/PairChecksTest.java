@@ -6,12 +6,16 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import io.leveret.node.ControlFixture;
+import io.leveret.node.amqp.server.SelfSignedTls;
+import io.leveret.testing.FreePorts;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** {@code standby verify}, and the status of the active side. */
@@ -28,6 +32,20 @@ class PairChecksTest extends TwoClusters {
 
     private static String summary(JsonNode queue) {
         return queue.path("result").asString() + " " + queue.path("compared");
+    }
+
+    @Test
+    void aLinkThatAcceptsAnyCertificateSaysSoAndWorks(@TempDir Path folder) throws Exception {
+        SelfSignedTls tls = new SelfSignedTls();
+        int port = FreePorts.choose(1).get(0);
+        try (ControlFixture active =
+                flagged(new ControlFixture(folder, Map.of(), each -> each.withTls(tls.on(port))))) {
+            addVhost(active);
+            ok(second, "PUT", "/standby/$", "{'uris':['amqps://guest:guest@127.0.0.1:" + port + "']}");
+
+            caughtUp(second);
+            awaitReason(second, "is not verified");
+        }
     }
 
     @Test

@@ -56,7 +56,10 @@ abstract class TwoClusters {
     }
 
     static ControlFixture node(Path folder, Map<String, String> settings) throws Exception {
-        ControlFixture node = new ControlFixture(folder, settings);
+        return flagged(new ControlFixture(folder, settings));
+    }
+
+    static ControlFixture flagged(ControlFixture node) {
         node.define(FeatureFlags.enabling(Feature.STANDBY_VERIFY.flag()));
         node.define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
         node.define(FeatureFlags.enabling(Feature.REPLICATION_HISTORY.flag()));

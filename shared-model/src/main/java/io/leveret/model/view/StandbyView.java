@@ -98,9 +98,14 @@ public record StandbyView(
 
     /** A link that has no other reason names them. */
     public StandbyView withSetAside(long messages) {
-        if (messages == 0) {
-            return this;
-        }
+        return messages == 0
+                ? this
+                : new StandbyView(vhost, role, source, link, queues, followers, warning, messages, promoted)
+                        .withNotice(messages + (messages == 1 ? " message is" : " messages are") + " set aside");
+    }
+
+    /** The notice becomes the reason of a link that has no other. */
+    public StandbyView withNotice(String notice) {
         Link told = link == null || link.reason != null
                 ? link
                 : new Link(
@@ -109,9 +114,9 @@ public record StandbyView(
                         link.lagMillis,
                         link.waiting,
                         link.moved,
-                        messages + (messages == 1 ? " message is" : " messages are") + " set aside",
+                        notice,
                         link.switchover,
                         link.switchoverError);
-        return new StandbyView(vhost, role, source, told, queues, followers, warning, messages, promoted);
+        return new StandbyView(vhost, role, source, told, queues, followers, warning, setAside, promoted);
     }
 }

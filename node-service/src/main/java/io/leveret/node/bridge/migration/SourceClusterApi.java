@@ -44,7 +44,7 @@ public final class SourceClusterApi {
     private final String host;
     private final String user;
     private final String password;
-    private final String rawQuery;
+    private final String amqpQuery;
     private final ClientTls tls;
 
     /** @param address such as {@code http://user:password@host:15672}, perhaps with the TLS parameters of an AMQP URI */
@@ -58,7 +58,7 @@ public final class SourceClusterApi {
         host = uri.host();
         user = uri.user();
         password = uri.password();
-        rawQuery = uri.rawQuery();
+
         base = uri.scheme() + "://" + host + (uri.port() < 0 ? "" : ":" + uri.port())
                 + uri.rawPath().replaceFirst("/+$", "");
         try {
@@ -66,6 +66,9 @@ public final class SourceClusterApi {
         } catch (IllegalArgumentException e) {
             throw new MigrationException("the address of the other cluster " + e.getMessage());
         }
+        // An AMQP URI is not verified by default.
+        boolean needsVerify = uri.scheme().equals("https") && !uri.options().containsKey("verify");
+        amqpQuery = needsVerify ? (uri.rawQuery() + "&verify=verify_peer").replaceFirst("^&", "") : uri.rawQuery();
     }
 
     /** The exception of an invalid URI has its text, so it is not passed on. */
@@ -151,7 +154,8 @@ public final class SourceClusterApi {
 
     /**
      * The AMQP addresses of its nodes, without a vhost. The first is the machine that answers the HTTP API. Nodes whose
-     * host names are unknown here, or fit in no URI, are left out. With query parameters, which they inherit, TLS is preferred.
+     * host names are unknown here, or fit in no URI, are left out. They inherit the query parameters.
+     * After HTTPS they have TLS, and are verified as it is.
      */
     public List<String> brokers() throws MigrationException {
         return brokers(get("/api/overview"), SourceClusterApi::isKnown);
@@ -160,8 +164,7 @@ public final class SourceClusterApi {
     List<String> brokers(JsonNode overview, Predicate<String> isKnown) throws MigrationException {
         String asked = overview.path("node").asString("");
         Set<String> addresses = new LinkedHashSet<>();
-        boolean prefersTls = base.startsWith("https") && !rawQuery.isEmpty();
-        for (String protocol : prefersTls ? List.of("amqp/ssl", "amqp") : List.of("amqp", "amqp/ssl")) {
+        for (String protocol : isHttps() ? List.of("amqp/ssl") : List.of("amqp", "amqp/ssl")) {
             for (boolean isAsked : new boolean[] {true, false}) {
                 for (JsonNode each : overview.path("listeners")) {
                     String node = each.path("node").asString("");
@@ -179,13 +182,22 @@ public final class SourceClusterApi {
                 return List.copyOf(addresses);
             }
         }
+        if (isHttps()) {
+            throw new MigrationException(base + " reports no AMQP listener with TLS (its statistics may be disabled)."
+                    + " Give the URIs with --amqp amqps://user:password@host?verify=verify_peer, or with amqp:// to send"
+                    + " the password and the messages unencrypted");
+        }
         throw new MigrationException(base + " reports no AMQP listener (its statistics may be disabled)."
                 + " Give the URIs with --amqp amqp://user:password@host");
     }
 
+    private boolean isHttps() {
+        return base.startsWith("https");
+    }
+
     private String address(String scheme, String at, JsonNode port) {
         return scheme + "://" + PercentEncoding.encode(user) + ":" + PercentEncoding.encode(password) + "@" + at + ":"
-                + port.asInt(-1) + (rawQuery.isEmpty() ? "" : "?" + rawQuery);
+                + port.asInt(-1) + (amqpQuery.isEmpty() ? "" : "?" + amqpQuery);
     }
 
     private static boolean isUsable(String address) {

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.ShovelView;
 import io.leveret.model.view.StandbyView;
+import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Replication;
 import io.leveret.node.passive.ReplicationLinks;
@@ -46,7 +47,14 @@ record StandbyList(Resources resources) {
                         .findFirst()
                         .orElseGet(() -> links.stored(vhost, image.replication(vhost))))
                 .map(each -> each.withSetAside(setAside.getOrDefault(each.vhost(), 0L)))
+                .map(each -> withUnverifiedTls(each, image.replication(new VhostName(each.vhost()))))
                 .toList();
+    }
+
+    private static StandbyView withUnverifiedTls(StandbyView view, Replication stored) {
+        return BrokerAddress.unverified(stored.source().stream().map(uri -> new BrokerAddress(uri, false, null)))
+                .map(view::withNotice)
+                .orElse(view);
     }
 
     /** The same, with the followers of the vhosts that are not passive. */

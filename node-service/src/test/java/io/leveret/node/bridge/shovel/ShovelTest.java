@@ -12,8 +12,11 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
+import io.leveret.node.amqp.server.SelfSignedTls;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.testing.FreePorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,6 +43,8 @@ class ShovelTest {
     private static ControlFixture node;
     private static Connection connection;
     private static String remote;
+    private static String secure;
+    private static Path authority;
 
     private String from;
     private String to;
@@ -47,7 +52,11 @@ class ShovelTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new ControlFixture(folder);
+        SelfSignedTls tls = new SelfSignedTls();
+        int tlsPort = FreePorts.choose(1).get(0);
+        node = new ControlFixture(folder, Map.of(), listener -> listener.withTls(tls.on(tlsPort)));
+        secure = "amqps://guest:guest@127.0.0.1:" + tlsPort;
+        authority = Files.writeString(folder.resolve("ca.pem"), tls.pem());
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort);
@@ -308,5 +317,25 @@ class ShovelTest {
         await().atMost(SOON).until(() -> status().path("state").asString().equals("running"));
         channel.basicPublish("amq.topic", from + ".a", MessageProperties.MINIMAL_BASIC, new byte[0]);
         await().atMost(SOON).until(() -> channel.queueDeclarePassive(to).getMessageCount() == 1);
+    }
+
+    @Test
+    void theStatusSaysThatACertificateIsNotVerified() {
+        shovel(Map.of("src-uri", secure, "src-queue", from, "dest-uri", "amqp://", "dest-queue", to));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(status().toString()).contains("running", "is not verified"));
+
+        shovel(Map.of(
+                "src-uri",
+                secure + "?cacertfile=" + authority,
+                "src-queue",
+                from,
+                "dest-uri",
+                "amqp://",
+                "dest-queue",
+                to));
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(status().toString()).contains("running").doesNotContain("verified"));
     }
 }
