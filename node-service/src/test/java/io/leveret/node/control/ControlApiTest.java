@@ -471,6 +471,7 @@ class ControlApiTest {
         expect(200, "\"mem_used\":", node.get("/nodes/rabbit1@localhost"));
         expect(404, node.get("/nodes/nosuch@localhost"));
         expect(200, "\"state\":\"enabled\"", node.get("/feature-flags"));
+        expect(200, "\"name\":\"stream_queue\"", node.get("/feature-flags"));
         expect(200, "[]", node.get("/rebalance/queues"));
         expect(204, node.ask("POST", "/rebalance/queues", ""));
         expect(200, "\"planned\":0", node.get("/rebalance/progress"));

@@ -143,6 +143,9 @@ final class QueueDeclarations {
             return refused(
                     Kind.PRECONDITION_FAILED, "Cannot declare a server-named queue for type rabbit_quorum_queue");
         }
+        if (isStreamProbe(queue) && !owner.isEmpty()) {
+            return CompletableFuture.completedFuture(new DeclaredQueue(name, NOTHING));
+        }
         Optional<String> fault = QueueArguments.fault(queue);
         if (fault.isPresent()) {
             return refused(Kind.PRECONDITION_FAILED, fault.get());
@@ -154,6 +157,15 @@ final class QueueDeclarations {
         return agreed.thenCompose(outcome -> outcome.kind() == Outcome.Kind.CREATED
                 ? services.queues().ready(name).thenApply(nothing -> new DeclaredQueue(name, NOTHING))
                 : counted(name));
+    }
+
+    /**
+     * NServiceBus declares this stream at each start and never uses it. It only wants to know that dead-lettering can be
+     * at least once, which RabbitMQ ties to streams. So its connection gets a declare-ok, and nothing is created.
+     */
+    private static boolean isStreamProbe(QueueDefinition queue) {
+        return queue.name().value().equals("nsb.v2.verify-stream-flag-enabled")
+                && "stream".equals(queue.arguments().get("x-queue-type"));
     }
 
     private static boolean isForCopies(QueueDeclaration asked) {

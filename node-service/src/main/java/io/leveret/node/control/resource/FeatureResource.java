@@ -24,6 +24,7 @@ public final class FeatureResource {
                     "Default bindings are now implicit, instead of being stored in the database"),
             feature("maintenance_mode_status", "Maintenance mode status"),
             feature("quorum_queue", "Support queues of type `quorum`"),
+            feature("stream_queue", "Listed because NServiceBus requires it. Leveret has no streams"),
             feature("user_limits", "Configure connection and channel limits for a user"),
             feature("virtual_host_metadata", "Virtual host metadata (description, tags, etc)"));
 

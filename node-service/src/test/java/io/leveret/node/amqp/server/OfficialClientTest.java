@@ -454,4 +454,14 @@ class OfficialClientTest {
     private static GetResponse get(Channel channel, String queue, boolean isAutoAck) {
         return Awaitility.await().until(() -> channel.basicGet(queue, isAutoAck), response -> response != null);
     }
+
+    @Test
+    void theStreamThatNServiceBusOnlyDeclaresIsAcceptedAndNoOther() throws Exception {
+        Map<String, Object> stream = Map.of("x-queue-type", "stream");
+        channel.queueDeclare("nsb.v2.verify-stream-flag-enabled", true, false, false, stream);
+
+        assertThat(broker.queues).isEmpty();
+        assertThatThrownBy(() -> channel.queueDeclare("nsb.v2.other", true, false, false, stream))
+                .hasStackTraceContaining("unsupported queue type 'stream'");
+    }
 }
