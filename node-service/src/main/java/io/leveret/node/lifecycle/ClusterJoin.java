@@ -44,6 +44,10 @@ public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
     private static final long ROUND_MILLIS = 200;
     private static final int ID_BYTES = 16;
+    private static final String ONE_AT_A_TIME =
+            "a new cluster forms only when its nodes run at the same time. If your tool"
+                    + " starts one host at a time and waits for it, as kolla-ansible does, list only the first node in"
+                    + " cluster_formation.classic_config.nodes on all hosts: see docs/operating/clustering.md";
 
     private final NodeConfig config;
     private final MemberFiles files;
@@ -104,6 +108,9 @@ public final class ClusterJoin {
     public void find() throws IOException {
         obstacle = "";
         stored().ifPresent(this::warnIfSettingsLeadElsewhere);
+        unreachability(stored().map(Roster::members).orElse(config.members()).stream()
+                        .map(MemberAddress::control))
+                .ifPresent(LOG::warn);
         if (stored().isEmpty()) {
             findFirst();
         }
@@ -295,6 +302,11 @@ public final class ClusterJoin {
                 }
                 problems.add(running.obstacle());
             }
+            boolean isAnySilent = answers.size() < addresses.size();
+            boolean isOverdue = clock.nanoTime() - patienceEnd >= 0;
+            unreachability(addresses.stream())
+                    .or(() -> isAnySilent && isOverdue ? Optional.of(ONE_AT_A_TIME) : Optional.empty())
+                    .ifPresent(problems::add);
             pause(problems);
         }
     }
@@ -348,11 +360,35 @@ public final class ClusterJoin {
         }
     }
 
+    /**
+     * Why the other nodes cannot reach this one; empty if they may. It is no error, because a sidecar may forward to loopback.
+     *
+     * @param controls their addresses, as host:port
+     */
+    private Optional<String> unreachability(Stream<String> controls) {
+        if (!isLoopback(config.clusterInterface())) {
+            return Optional.empty();
+        }
+        return controls.map(each -> each.substring(0, each.lastIndexOf(':')))
+                .filter(host ->
+                        resolved(host).filter(each -> !each.isLoopbackAddress()).isPresent())
+                .findFirst()
+                .map(host ->
+                        "the inter-node ports of this node listen on the loopback address " + config.clusterInterface()
+                                + ", which " + host
+                                + " cannot reach. Set LEVERET_CLUSTER_INTERFACE to a private address of this"
+                                + " machine, or map its host name to that address in /etc/hosts");
+    }
+
     private static boolean isLoopback(String host) {
+        return resolved(host).filter(InetAddress::isLoopbackAddress).isPresent();
+    }
+
+    private static Optional<InetAddress> resolved(String host) {
         try {
-            return InetAddress.getByName(host).isLoopbackAddress();
+            return Optional.of(InetAddress.getByName(host));
         } catch (UnknownHostException e) {
-            return false;
+            return Optional.empty();
         }
     }
 
