@@ -48,11 +48,16 @@ public final class RabbitMqCluster extends BrokerCluster {
         this.count = ports.size();
         this.ports = ports;
         this.settings = settings;
-        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
-        Path installed = Path.of(cache, "leveret/rabbitmq", System.getProperty(VERSION, "3.13.7"));
+        Path installed = installed();
         boolean isWanted = System.getProperty(VERSION) != null || Files.exists(installed.resolve("installed"));
         this.home = lab == null && isWanted ? installed : null;
         assertThat(Path.of(server())).as("RabbitMQ, which .ci/install installs").isExecutable();
+    }
+
+    /** Where the script {@code install-rabbitmq} puts the release. */
+    static Path installed() {
+        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+        return Path.of(cache, "leveret/rabbitmq", System.getProperty(VERSION, "3.13.7"));
     }
 
     private String server() {
