@@ -1,5 +1,6 @@
 package io.leveret.node.broker.message;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,15 +11,19 @@ public final class Delay {
 
     private Delay() {}
 
-    /** How long the message must wait, in milliseconds; 0 if it need not, or if the header is no whole number. */
+    /** How long the message must wait, in milliseconds; 0 if it need not, or if the header is no number. */
     public static long millis(Map<String, ? extends @Nullable Object> headers) {
         return Math.max(0, value(headers));
     }
 
+    /** As in the plugin: any integer, a fraction without its decimals, or digits in a string or a byte array. */
     private static long value(Map<String, ? extends @Nullable Object> headers) {
         Object delay = headers.get(HEADER);
         if (delay instanceof Number number) {
             return number.longValue();
+        }
+        if (delay instanceof byte[] bytes) {
+            delay = new String(bytes, StandardCharsets.US_ASCII);
         }
         try {
             return delay instanceof String text ? Long.parseLong(text) : 0;

@@ -324,9 +324,11 @@ class RoutingTest {
                         of("x-delayed-message", Map.of("x-delayed-type", "topic")),
                         null,
                         sorted(toQueue("e", "q", "a.*"))));
-        assertThat(route("e", Map.of("x-delay", 5), "a.b").queues()).containsExactly("amq.delayed.e");
+        for (Object five : List.of((byte) 5, (short) 5, 5, 5L, 5.5f, 5.5, "+5", new byte[] {'5'})) {
+            assertThat(route("e", Map.of("x-delay", five), "a.b").queues()).containsExactly("amq.delayed.e");
+        }
         assertThat(route("e", Map.of("x-delay", "5"), "z").queues()).containsExactly("amq.delayed.e");
-        for (Object none : List.of(-5, 0, "soon")) {
+        for (Object none : List.of(-5, 0, 0.5, true, "soon", new byte[] {5})) {
             assertThat(route("e", Map.of("x-delay", none), "a.b").queues()).containsExactly("q");
         }
         assertThat(route("e", Map.of(), "a.b")).isEqualTo(new Routing.Result(Set.of("q"), RouteBasis.PROPERTIES));
