@@ -85,6 +85,7 @@ class DefinitionsApi {
             path = {"/definitions", "/all-configuration", "/definitions/{vhost}"},
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
     @RequiresTag(Tag.ADMINISTRATOR)
+    @HasDryRun
     ResponseEntity<Object> upload(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestParam Map<String, MultipartFile> files,

@@ -134,12 +134,9 @@ class ExchangeApi {
         return ResponseEntity.status(answer.status()).body(outcome);
     }
 
-    /** Line breaks are allowed, because the command base64 writes them. Missing padding shows a truncated text. */
+    /** Line breaks are allowed, because the command base64 writes them. So is missing padding, unlike in RabbitMQ. */
     private static String base64(String payload) {
         String letters = payload.replaceAll("[ \\t\\r\\n]+", "");
-        if (letters.length() % 4 != 0) {
-            throw ApiProblem.badRequest(List.of("not_base64", payload));
-        }
         JsonBody.requireBase64(letters);
         return letters;
     }

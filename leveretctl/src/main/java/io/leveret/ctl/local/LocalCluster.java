@@ -147,19 +147,20 @@ final class LocalCluster {
     }
 
     void kill(String name) throws IOException {
-        processes.kill(running(name));
+        processes.kill(toEnd(name));
     }
 
     void stop(String name) throws IOException {
-        processes.stop(running(name), Membership.NODE_STOP_SECONDS);
+        processes.stop(toEnd(name), Membership.NODE_STOP_SECONDS);
     }
 
-    private String running(String name) throws IOException {
+    /** Scripts end a process without asking whether it runs, so one that does not is no failure. */
+    private String toEnd(String name) throws IOException {
         folder.requireCluster();
         String process =
                 name.equals(Launcher.ADMIN) ? name : folder.member(name).name();
         if (!processes.runs(process)) {
-            throw new LocalFailure(process + " is not running in " + folder.path());
+            err.println(process + " is not running in " + folder.path());
         }
         return process;
     }

@@ -36,11 +36,11 @@ class LocalCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kill", "stop"})
-    void onlyARunningProcessCanBeEnded(String verb) throws IOException {
+    void endingAStoppedProcessSucceedsAndAnUnknownOneFails(String verb) throws IOException {
         new ClusterFolder(data).create(3);
 
-        assertThat(run(verb + " rabbit2@localhost")).startsWith("1 leveret: rabbit2 is not running");
-        assertThat(run(verb + " admin")).startsWith("1 leveret: admin is not running");
+        assertThat(run(verb + " rabbit2@localhost")).startsWith("0 rabbit2 is not running");
+        assertThat(run(verb + " admin")).startsWith("0 admin is not running");
         assertThat(run(verb + " rabbit7")).startsWith("1 leveret: the cluster has no rabbit7");
         assertThat(run(verb + " hare")).startsWith("1 leveret: there is no node 'hare'");
         assertThat(run(verb + " rabbit1 rabbit2")).startsWith("64 usage");

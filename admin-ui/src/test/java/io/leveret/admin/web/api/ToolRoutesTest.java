@@ -1,5 +1,6 @@
 package io.leveret.admin.web.api;
 
+import io.leveret.model.view.ImportReport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -95,24 +96,38 @@ class ToolRoutesTest extends AdminTest {
     }
 
     @Test
-    void base64NeedsItsPaddingAndMayHaveLineBreaks() throws Exception {
+    void base64MayLackItsPaddingAndHaveLineBreaks() throws Exception {
         String message = "{'properties':{},'routing_key':'k','payload_encoding':'base64','payload':'%s'}";
         NODE.on("POST " + PUBLISH, request -> FakeNode.json(200, Map.of("routed", true)));
-        assertThat(call("POST", PUBLISH, message.formatted("abcdefg")).statusCode())
+        assertThat(call("POST", PUBLISH, message.formatted("abcde")).statusCode())
                 .isEqualTo(400);
         assertThat(call("POST", PUBLISH, message.formatted("abcd\\nefg=\\n")).statusCode())
                 .isEqualTo(200);
         assertThat(NODE.changes()).singleElement().asString().contains("\"abcdefg=\"");
+        assertThat(call("POST", PUBLISH, message.formatted("abcdefg")).statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void anUploadedFileHasADryRun() throws Exception {
+        NODE.on("POST /definitions?dry-run=true", request -> FakeNode.json(200, ImportReport.of(false, List.of())));
+        String form = "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.json\"\r\n\r\n{}\r\n--b--\r\n";
+        HttpResponse<String> answer = HTTP.send(
+                request("POST", "/definitions?dry-run=true", form)
+                        .header("Content-Type", "multipart/form-data; boundary=b")
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        assertThat(NODE.changes()).extracting(FakeNode.Received::target).containsExactly("/definitions?dry-run=true");
     }
 
     private HttpResponse<String> call(String method, String path, String body) throws Exception {
-        return HTTP.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api" + path))
-                        .header(
-                                "Authorization",
-                                "Basic " + Base64.getEncoder().encodeToString("guest:pw".getBytes(UTF_8)))
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return HTTP.send(request(method, path, body).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest.Builder request(String method, String path, String body) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api" + path))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("guest:pw".getBytes(UTF_8)))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
     }
 }

@@ -16,8 +16,7 @@ public final class ImportedDefinitions {
 
     /**
      * What is wrong with a queue, as a sentence; empty if it can be created. Arguments of another type of queue are
-     * no fault: some versions of RabbitMQ accept them, and clients will declare the queue with them again. Nor is an auto-delete quorum queue, which
-     * release 0.3.0 accepted.
+     * no fault: some versions of RabbitMQ accept them, and clients will declare the queue with them again.
      */
     public static Optional<String> fault(QueueDefinition queue) {
         Map<String, Object> own = new HashMap<>(queue.arguments());

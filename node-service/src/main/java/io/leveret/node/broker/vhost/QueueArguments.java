@@ -36,9 +36,7 @@ final class QueueArguments {
         if (!queue.isQuorum()) {
             return Optional.empty();
         }
-        String property = queue.isAutoDelete()
-                ? "auto-delete"
-                : queue.isExclusive() ? "exclusive-owner" : !queue.isDurable() ? "non-durable" : "";
+        String property = queue.isExclusive() ? "exclusive-owner" : !queue.isDurable() ? "non-durable" : "";
         return property.isEmpty()
                 ? Optional.empty()
                 : Optional.of("invalid property '" + property + "' for queue " + queue.name());

@@ -139,10 +139,6 @@ final class QueueDeclarations {
         if (current != null) {
             return declareAgain(current, queue, Objects.equals(image.owner(name), holder));
         }
-        if (asked.isServerNamed() && "quorum".equals(asked.arguments().get("x-queue-type"))) {
-            return refused(
-                    Kind.PRECONDITION_FAILED, "Cannot declare a server-named queue for type rabbit_quorum_queue");
-        }
         if (isStreamProbe(queue) && !owner.isEmpty()) {
             return CompletableFuture.completedFuture(new DeclaredQueue(name, NOTHING));
         }

@@ -46,9 +46,6 @@ final class ImportNotes {
     }
 
     static void onArguments(ImportEntry entry, QueueDefinition queue) {
-        if (queue.isQuorum() && queue.isAutoDelete()) {
-            entry.note("a quorum queue should not be auto-delete: once it is deleted, no client can declare it again");
-        }
         for (String name : queue.arguments().keySet()) {
             if (FOR_QUORUM_QUEUES.contains(name) && !queue.isQuorum()) {
                 withoutEffect(entry, name, "this is not a quorum queue");

@@ -68,6 +68,13 @@ class QueueDeclarationsTest extends VhostFixture {
     }
 
     @Test
+    void aQuorumQueueMayBeServerNamedAndAutoDelete() {
+        String name = vhost.generateName("amq.gen");
+        QueueDeclaration asked = new QueueDeclaration(name, true, true, false, true, Map.of("x-queue-type", "quorum"));
+        assertThat(now(vhost.declareQueue(asked, ME)).name().value()).isEqualTo(name);
+    }
+
+    @Test
     void reservedNamesAreRefused() {
         assertRefused(
                 vhost.declareQueue(queue("amq.mine"), ME),

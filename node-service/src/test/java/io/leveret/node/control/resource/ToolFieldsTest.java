@@ -119,18 +119,6 @@ class ToolFieldsTest {
     }
 
     @Test
-    void anAutoDeleteQuorumQueueOfAnEarlierReleaseImportsAndCanBeDeclaredAgain() {
-        String queue = """
-{"name":"old","vhost":"/","durable":true,"auto_delete":true,"arguments":{"x-queue-type":"quorum"}}""";
-        expect(400, "invalid property 'auto-delete'", node.ask("PUT", "/queues/%2F/old", queue));
-        expect(
-                200,
-                "should not be auto-delete",
-                node.ask("POST", "/definitions?report=true", "{\"queues\":[" + queue + "]}"));
-        expect(204, node.ask("PUT", "/queues/%2F/old", queue));
-    }
-
-    @Test
     void gettingNoMessagesIsAnEmptyList() {
         expect(201, node.ask("PUT", "/queues/%2F/none-wanted", "{}"));
         expect(
