@@ -1,5 +1,6 @@
 package io.leveret.ctl;
 
+import io.leveret.ctl.client.BreakingNames;
 import io.leveret.ctl.client.ClusterSecret;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlFailure;
@@ -35,6 +36,7 @@ public final class LeveretCtl {
     private final PrintStream out;
     private final PrintStream err;
     private final String program;
+    private final BreakingNames names = new BreakingNames();
 
     LeveretCtl(Map<String, String> environment, PrintStream out, PrintStream err) {
         this.environment = RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName());
@@ -71,6 +73,10 @@ public final class LeveretCtl {
                     "Error: an argument has letters that the locale cannot represent. Set LC_ALL to a UTF-8 locale from 'locale -a'.");
             return CtlFailure.USAGE;
         }
+        if (List.of(arguments).equals(List.of("--version"))) {
+            return run(new String[] {"version"});
+        }
+        Arrays.stream(arguments).forEach(names::add);
         String name = CommandLineParser.verb(arguments);
         Verb verb = Verbs.find(name);
         if (verb == null) {
@@ -82,6 +88,7 @@ public final class LeveretCtl {
                 out.print(Help.of(verb, program));
                 return 0;
             }
+            parts.options().values().forEach(names::add);
             Call call = call(name, parts);
             warnOfIgnoredOptions(verb, call);
             if (call.has("dry-run")
@@ -92,17 +99,21 @@ public final class LeveretCtl {
             }
             return 0;
         } catch (UsageFailure e) {
-            err.println(String.valueOf(e.getMessage()).replace("%s", program));
-            err.println("Arguments given:\n\t" + String.join(" ", arguments));
+            printError(String.valueOf(e.getMessage()).replace("%s", program));
+            printError("Arguments given:\n\t" + String.join(" ", arguments));
             err.println("\nUsage\n\n" + verb.usageLine(program));
             return e.status();
         } catch (CtlFailure e) {
-            err.println(ControlCharacters.inOutput(String.valueOf(e.getMessage())));
+            printError(String.valueOf(e.getMessage()));
             return e.status();
         } catch (NodeUnreachable e) {
-            err.println(e.getMessage());
+            printError(String.valueOf(e.getMessage()));
             return CtlFailure.UNAVAILABLE;
         }
+    }
+
+    private void printError(String text) {
+        err.println(ControlCharacters.inOutput(text, names.all()));
     }
 
     /** With UTF-8, a replacement character may be meant: it names an object that a client has declared. */
@@ -112,7 +123,7 @@ public final class LeveretCtl {
 
     /** Quiet commands do not warn, because scripts often parse standard error together with their output. */
     private void warnOfIgnoredOptions(Verb verb, Call call) {
-        for (Option each : CommandLineParser.options(verb)) {
+        for (Option each : CommandLineParser.accepted(verb)) {
             if (!each.hasEffect() && call.has(each.name()) && call.isVerbose()) {
                 err.println("Warning: --" + each.name() + " has no effect on '" + verb.name() + "'.");
             }
@@ -122,8 +133,8 @@ public final class LeveretCtl {
     private Call call(String verb, CommandLineParser.Parts parts) {
         String formatter = parts.options().getOrDefault("formatter", "table");
         if (!Listing.FORMATTERS.contains(formatter)) {
-            throw new UsageFailure(
-                    "Error (argument validation): Invalid options for this command:\n--formatter : " + formatter);
+            throw new UsageFailure("Error (argument validation): Invalid options for this command:\n--formatter : "
+                    + formatter + "\nUse table, json, json_stream, csv or pretty_table.");
         }
         // An import takes as long as its file needs.
         int usual = verb.equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
@@ -143,7 +154,8 @@ public final class LeveretCtl {
                 address,
                 new ClusterSecret(environment, parts.options())::read,
                 isTlsRequired(),
-                Math.max(timeout, 0) * 1000);
+                (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
+                names);
         return new Call(program, parts.words(), parts.options(), client, out, err, environment);
     }
 
@@ -157,7 +169,7 @@ public final class LeveretCtl {
 
     private int unknown(String name) {
         if (!name.isEmpty()) {
-            err.println("\nCommand '" + name + "' not found. ");
+            printError("\nCommand '" + name + "' not found. ");
             String near = Verbs.nearest(name);
             if (near != null) {
                 err.println("Did you mean '" + near + "'? ");

@@ -28,13 +28,20 @@ public final class ControlClient {
     private final Supplier<String> secret;
     private final boolean isTlsRequired;
     private final int timeoutMillis;
+    private final BreakingNames names;
     private @Nullable SignedClient signed;
 
     /**
      * @param secret asked only for a request, because some commands need no node
      * @param timeoutMillis how long to wait for an answer; 0 means without a limit
      */
-    public ControlClient(NodeAddress address, Supplier<String> secret, boolean isTlsRequired, int timeoutMillis) {
+    public ControlClient(
+            NodeAddress address,
+            Supplier<String> secret,
+            boolean isTlsRequired,
+            int timeoutMillis,
+            BreakingNames names) {
+        this.names = names;
         this.address = address;
         this.secret = secret;
         this.isTlsRequired = isTlsRequired;
@@ -42,7 +49,16 @@ public final class ControlClient {
     }
 
     public ControlClient withoutTimeout() {
-        return new ControlClient(address, secret, isTlsRequired, 0);
+        return new ControlClient(address, secret, isTlsRequired, 0, names);
+    }
+
+    /** A client for another node of the cluster. */
+    public ControlClient at(NodeAddress other) {
+        return new ControlClient(other, secret, isTlsRequired, timeoutMillis, names);
+    }
+
+    public BreakingNames names() {
+        return names;
     }
 
     /** The node's answer, with its version of the control API, and the path of the request. */
@@ -129,6 +145,7 @@ public final class ControlClient {
         } catch (IOException e) {
             throw new NodeUnreachable(address, Causes.describe(e));
         }
+        names.addFrom(answer.body, "");
         if (answer.status == 503 && answer.reason().equals(STOPPED)) {
             throw new UsageFailure("Error: this command requires the 'rabbit' app to be running on the target node. "
                     + "Start it with '%s start_app'.");

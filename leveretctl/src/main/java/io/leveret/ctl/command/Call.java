@@ -54,6 +54,11 @@ public record Call(
         return digits == null ? byDefault : Integer.parseInt(digits);
     }
 
+    /** The value of an option for which 0, the default, and a negative number mean none. */
+    public int count(String option) {
+        return options.getOrDefault(option, "0").matches("0+|-[0-9]+") ? 0 : positive(option, 0);
+    }
+
     public String vhost() {
         return options.getOrDefault("vhost", DEFAULT_VHOST);
     }
@@ -80,7 +85,7 @@ public record Call(
     }
 
     public boolean isJson() {
-        return formatter().equals("json");
+        return formatter().equals("json") || formatter().equals("json_stream");
     }
 
     /** Whether informational messages are wanted. */
@@ -95,9 +100,17 @@ public record Call(
         }
     }
 
+    /** Prints the outcome of a change. As in rabbitmqctl, {@code --quiet} does not suppress it. */
+    public void conclude(String sentence) {
+        if (!has("silent") && isForPeople()) {
+            print(sentence);
+        }
+    }
+
     /** Prints to standard error, which scripts do not parse. */
     public void warn(String sentence) {
-        err.println(ControlCharacters.inOutput("Warning: " + sentence));
+        err.println(ControlCharacters.inOutput(
+                "Warning: " + sentence, client.names().all()));
     }
 
     /** Prints the sentence, or the object when the format is JSON. */
@@ -112,7 +125,12 @@ public record Call(
 
     /** Prints a line of the result. */
     public void print(String line) {
-        out.println(ControlCharacters.inOutput(line));
+        out.println(ControlCharacters.inOutput(line, client.names().all()));
+    }
+
+    /** Prints a row whose cells are escaped or quoted. */
+    void printRow(String row) {
+        out.println(ControlCharacters.inOutput(row, List.of()));
     }
 
     /** Prints the sentence; in JSON as the member {@code message}. */

@@ -1,8 +1,10 @@
 package io.leveret.ctl.command;
 
 import io.leveret.ctl.client.UsageFailure;
+import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,7 +18,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * Parses a command line into the command, its options and its arguments. Options may be anywhere before {@code --}, as
- * {@code --vhost a}, {@code --vhost=a}, {@code -p a} or {@code -qpa}. A negative number is an argument.
+ * {@code --vhost a}, {@code --vhost=a}, {@code -p a} or {@code -qpa}. A negative number is an argument. {@code --no-} before the name of a flag turns it off.
  */
 public final class CommandLineParser {
     /** As in rabbitmqctl, every command accepts these. A verb's own option of the same name replaces one. */
@@ -29,7 +31,7 @@ public final class CommandLineParser {
                     .or("-q"),
             Option.flag("--silent", "As --quiet, and suppresses the table header")
                     .or("-s"),
-            Option.value("--formatter", "<formatter>", "table (default), json, csv or pretty_table"),
+            Option.value("--formatter", "<formatter>", "table (default), json, json_stream, csv or pretty_table"),
             Option.flag("--no-table-headers", "Suppresses the table header"),
             Option.flag("--table-headers", "Prints the table header (default)"),
             Option.flag("--longnames", "Not needed: long node names always work")
@@ -39,6 +41,18 @@ public final class CommandLineParser {
             Option.ignored("--printer", "<printer>"),
             Option.value(
                     "--erlang-cookie", "<cookie>", "The cookie of the cluster, in place of the configured secret"));
+
+    /** The general options of rabbitmqctl that describe its installation. Help does not list them. */
+    private static final List<Option> UNLISTED = List.of(
+            Option.ignored("--rabbitmq-home", "<directory>"),
+            Option.ignored("--data-dir", "<directory>"),
+            Option.ignored("--mnesia-dir", "<directory>"),
+            Option.ignored("--plugins-dir", "<directory>"),
+            Option.ignored("--enabled-plugins-file", "<file>"),
+            Option.ignored("--aliases-file", "<file>"),
+            Option.ignored("--script-name", "<name>"),
+            Option.ignored("--file", "<file>"),
+            Option.ignored("--print-stacktrace", ""));
 
     static {
         // All values are texts. Picocli would load converters for many types, and look for Groovy, at each start.
@@ -53,17 +67,20 @@ public final class CommandLineParser {
 
     /** Finds the name of the command. Options that are not known yet are ignored. */
     public static String verb(String[] arguments) {
-        List<String> words = read(GENERAL, true, arguments).words();
+        List<String> words = read(
+                        Stream.concat(GENERAL.stream(), UNLISTED.stream()).toList(), true, arguments)
+                .words();
         return words.isEmpty() ? "" : words.get(0);
     }
 
     /** Parses the command line of a known command. */
     public static Parts parse(Verb verb, String[] arguments) {
         // An unsupported command says why it fails, whatever its options are.
-        Parts parts = read(options(verb), verb.group() == Group.UNSUPPORTED, arguments);
+        Parts parts = read(accepted(verb), verb.group() == Group.UNSUPPORTED, arguments);
         int count = parts.words().size() - 1;
         checkNumber(parts.options(), "priority");
         checkNumber(parts.options(), "timeout");
+        parts.options().computeIfPresent("formatter", (name, value) -> value.toLowerCase(Locale.ROOT));
         if (parts.options().containsKey("help")) {
             return parts;
         }
@@ -77,7 +94,7 @@ public final class CommandLineParser {
         return new Parts(parts.words().subList(1, count + 1), parts.options());
     }
 
-    /** All options that a verb accepts; only the general ones for null. */
+    /** The options that the help of a verb lists; only the general ones for null. */
     public static List<Option> options(@Nullable Verb verb) {
         return verb == null
                 ? GENERAL
@@ -86,8 +103,18 @@ public final class CommandLineParser {
 
     /** The general options that a verb does not replace. */
     static List<Option> general(Verb verb) {
+        return notReplaced(GENERAL, verb);
+    }
+
+    /** All options that a verb accepts. */
+    public static List<Option> accepted(Verb verb) {
+        return Stream.concat(options(verb).stream(), notReplaced(UNLISTED, verb).stream())
+                .toList();
+    }
+
+    private static List<Option> notReplaced(List<Option> general, Verb verb) {
         Set<String> own = verb.options().stream().map(Option::name).collect(Collectors.toSet());
-        return GENERAL.stream().filter(each -> !own.contains(each.name())).toList();
+        return general.stream().filter(each -> !own.contains(each.name())).toList();
     }
 
     static CommandSpec command(List<Option> options) {
@@ -112,15 +139,19 @@ public final class CommandLineParser {
                 .setExpandAtFiles(false);
         try {
             ParseResult result = line.parseArgs(arguments);
-            if (!result.unmatched().isEmpty() && !isUnknownAllowed) {
-                throw invalid(result.unmatched().get(0), "");
-            }
             Map<String, String> options = new LinkedHashMap<>();
             for (OptionSpec each : result.matchedOptions()) {
 
                 Object value = each.getValue();
                 if (!Boolean.FALSE.equals(value)) {
                     options.put(each.longestName().substring(2), value instanceof String text ? text : "");
+                }
+            }
+            for (String other : result.unmatched()) {
+                if (known.stream().anyMatch(each -> !each.hasValue() && other.equals("--no-" + each.name()))) {
+                    options.remove(other.substring("--no-".length()));
+                } else if (!isUnknownAllowed) {
+                    throw invalid(other, "");
                 }
             }
             return new Parts(
@@ -135,7 +166,7 @@ public final class CommandLineParser {
 
     private static void checkNumber(Map<String, String> options, String name) {
         String value = options.get(name);
-        if (value != null && !value.matches("-?[0-9]{1,9}")) {
+        if (value != null && !(value.matches("[-+]?[0-9]{1,10}") && new BigInteger(value).bitLength() < Integer.SIZE)) {
             throw invalid("--" + name, value);
         }
     }

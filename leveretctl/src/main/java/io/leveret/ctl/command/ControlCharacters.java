@@ -1,29 +1,40 @@
 package io.leveret.ctl.command;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Any client can put control characters into a name. They are printed as octal escapes, such as {@code \033}. Pure. */
 public final class ControlCharacters {
     private static final Pattern ALL = Pattern.compile("\\p{Cc}");
-    /** Spares line feeds, tabs, the bold type of headings, and all that JSON may have. */
-    private static final Pattern COMMANDS = Pattern.compile("(?!\\e\\[[01]m)[\\x00-\\x08\\x0b-\\x1f]");
+    private static final Pattern COMMANDS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
 
     private ControlCharacters() {}
 
     /** For a value that must stay within its column and row. */
     public static String inCell(String text) {
-        return escaped(ALL, text);
+        return ALL.matcher(text).replaceAll(found -> escape("\\%03o", found.group()));
     }
 
-    /** For any lines that go to a terminal. */
-    public static String inOutput(String text) {
-        return escaped(COMMANDS, text);
+    /**
+     * For any lines that go to a terminal. Their own line feeds and tabs stay.
+     *
+     * @param names those with a line feed or tab that the text may quote
+     */
+    public static String inOutput(String text, Collection<String> names) {
+        String safe = text;
+        for (String name : names.stream()
+                .sorted(Comparator.comparing(String::length).reversed())
+                .toList()) {
+            safe = safe.replace(name, inCell(name));
+        }
+        // JSON may have the characters from DEL on as they are, so these get an escape that it understands.
+        return COMMANDS.matcher(safe)
+                .replaceAll(found -> escape(found.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", found.group()));
     }
 
-    private static String escaped(Pattern which, String text) {
-        return which.matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(
-                        "\\%03o".formatted((int) found.group().charAt(0))));
+    private static String escape(String format, String character) {
+        return Matcher.quoteReplacement(format.formatted((int) character.charAt(0)));
     }
 }

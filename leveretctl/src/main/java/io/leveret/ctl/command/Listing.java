@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
  * stream then prints nothing, and a list prints an empty line.
  */
 public final class Listing {
-    public static final Set<String> FORMATTERS = Set.of("table", "json", "csv", "pretty_table");
+    public static final Set<String> FORMATTERS = Set.of("table", "json", "json_stream", "csv", "pretty_table");
 
     private static final String TO_LINES = "\u001b(0";
     private static final String TO_LETTERS = "\u001b(B";
@@ -78,6 +78,7 @@ public final class Listing {
     private void print(boolean isList) {
         switch (call.formatter()) {
             case "json" -> printJson(isList);
+            case "json_stream" -> rows.forEach(row -> call.printRow(json(row)));
             case "csv" -> printCsv();
             case "pretty_table" -> printPretty();
             default -> printTable(isList);
@@ -91,14 +92,14 @@ public final class Listing {
     private void printTable(boolean isList) {
         if (rows.isEmpty()) {
             if (isList) {
-                call.print("");
+                call.printRow("");
             }
             return;
         }
         if (hasHeader()) {
-            call.print(String.join("\t", columns));
+            call.printRow(String.join("\t", columns));
         }
-        rows.forEach(row -> call.print(
+        rows.forEach(row -> call.printRow(
                 row.stream().map(Texts::plain).map(ControlCharacters::inCell).collect(Collectors.joining("\t"))));
     }
 
@@ -107,9 +108,9 @@ public final class Listing {
             return;
         }
         if (hasHeader()) {
-            call.print(columns.stream().map(Listing::quoted).collect(Collectors.joining(",")));
+            call.printRow(columns.stream().map(Listing::quoted).collect(Collectors.joining(",")));
         }
-        rows.forEach(row -> call.print(row.stream()
+        rows.forEach(row -> call.printRow(row.stream()
                 .map(value -> quoted(notAFormula(Texts.plain(value))))
                 .collect(Collectors.joining(","))));
     }
@@ -126,20 +127,24 @@ public final class Listing {
 
     private void printJson(boolean isList) {
         if (rows.isEmpty() && isList) {
-            call.print("[]");
+            call.printRow("[]");
             return;
         }
-        call.print("[");
+        call.printRow("[");
         String separator = "";
         for (List<JsonNode> row : rows) {
-            List<String> members = new ArrayList<>();
-            for (int i = 0; i < columns.size(); i++) {
-                members.add(ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + Texts.json(row.get(i)));
-            }
-            call.print(separator + "{" + String.join(",", members) + "}");
+            call.printRow(separator + json(row));
             separator = ",";
         }
-        call.print("]");
+        call.printRow("]");
+    }
+
+    private String json(List<JsonNode> row) {
+        List<String> members = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            members.add(ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + Texts.json(row.get(i)));
+        }
+        return "{" + String.join(",", members) + "}";
     }
 
     /** A table with the line-drawing characters of terminals. */

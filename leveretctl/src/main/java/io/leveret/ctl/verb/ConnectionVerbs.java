@@ -7,6 +7,8 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
@@ -27,8 +29,11 @@ final class ConnectionVerbs {
                         .withOptions(
                                 Option.VHOST,
                                 Option.flag("--global", "Closes the connections of all nodes"),
-                                Option.ignored("--limit", "<limit>"),
-                                Option.ignored("--per-connection-delay", "<delay>")),
+                                Option.value("--limit", "<limit>", "Closes at most this many (default: 0, for all)"),
+                                Option.value(
+                                        "--per-connection-delay",
+                                        "<delay>",
+                                        "The pause after each connection, in milliseconds")),
                 Verb.of(
                                 "close_all_user_connections",
                                 Group.OPERATIONS,
@@ -72,7 +77,7 @@ final class ConnectionVerbs {
                         : call.has("global")
                                 || connection.path("node").asString("").equals(call.node()),
                 explanation);
-        call.say("Closed " + closed + " connections");
+        call.conclude("Closed " + closed + " connections");
     }
 
     private static void closeOfUser(Call call) {
@@ -86,13 +91,16 @@ final class ConnectionVerbs {
     }
 
     private static int closeThose(Call call, JsonNode connections, Predicate<JsonNode> which, String reason) {
+        int limit = call.count("limit");
+        long pause = TimeUnit.MILLISECONDS.toNanos(call.count("per-connection-delay"));
         int closed = 0;
         for (JsonNode connection : connections) {
-            if (which.test(connection)) {
+            if (which.test(connection) && (limit == 0 || closed < limit)) {
                 String path = PercentEncoding.path(
                         "connections", connection.path("name").asString(""));
                 if (call.client().ask("DELETE", path, null, reason).isOk()) {
                     closed++;
+                    LockSupport.parkNanos(pause);
                 }
             }
         }

@@ -61,7 +61,7 @@ final class DefinitionVerbs {
         if (!isToScreen && (folder == null || !Files.isDirectory(folder))) {
             throw UsageFailure.badArgument("Directory " + folder + " does not exist");
         }
-        if (!call.options().getOrDefault("format", "json").equals("json")) {
+        if (!call.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
             throw UsageFailure.badArgument("only the format json is written");
         }
         JsonNode definitions = call.client().get("/definitions");

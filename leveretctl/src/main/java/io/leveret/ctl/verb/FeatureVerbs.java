@@ -26,7 +26,7 @@ final class FeatureVerbs {
                                 "Enables a feature flag, or names the nodes that are too old for it",
                                 FeatureVerbs::enable)
                         .withArguments("<all | feature_flag>")
-                        .withOptions(Option.ignored("--experimental", "")),
+                        .withOptions(Option.ignored("--experimental", "").or("-e")),
                 Verb.of(
                                 "list_deprecated_features",
                                 Group.FEATURE_FLAGS,

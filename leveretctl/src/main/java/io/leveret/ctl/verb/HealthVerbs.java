@@ -3,6 +3,7 @@ package io.leveret.ctl.verb;
 import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Answer;
 import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
 import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Texts;
@@ -177,6 +178,9 @@ final class HealthVerbs {
 
     private static void checkPort(Call call) {
         String port = call.argument(0);
+        if (!port.matches("\\+?[0-9]+")) {
+            throw UsageFailure.badArgument("Argument must be a positive integer");
+        }
         Answer answer = check(call, "port-listener", port);
         call.say("Asking node " + call.node() + " if there's an active listener on port " + port + " ...");
         if (!answer.isOk()) {

@@ -52,7 +52,10 @@ final class ListenerVerbs {
                                 "Health check that connects to every port of the node",
                                 ListenerVerbs::connect)
                         .withOptions(Option.value(
-                                "--address", "<address>", "The host to connect to for listeners on all interfaces")),
+                                        "--address",
+                                        "<address>",
+                                        "The host to connect to for listeners on all interfaces")
+                                .or("-a")),
                 Verb.of(
                                 "cipher_suites",
                                 Group.MONITORING,
@@ -152,11 +155,13 @@ final class ListenerVerbs {
         String within = call.options().getOrDefault("within", "4");
         String unit = call.options().getOrDefault("unit", "weeks");
         if (!within.matches("[0-9]{1,5}")
-                || !List.of("days", "weeks", "months", "years").contains(unit)) {
+                || !List.of("days", "weeks", "months", "years").contains(unit.toLowerCase(Locale.ROOT))) {
             throw UsageFailure.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
         }
-        List<JsonNode> expiring =
-                expiring(call, PercentEncoding.path("health", "checks", "certificate-expiration", within, unit));
+        List<JsonNode> expiring = expiring(
+                call,
+                PercentEncoding.path(
+                        "health", "checks", "certificate-expiration", within, unit.toLowerCase(Locale.ROOT)));
         call.say("Checking certificate expiration on node " + call.node() + " ...");
         String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
         if (!expiring.isEmpty()) {

@@ -61,7 +61,7 @@ final class LoginVerbs {
         // Scripts expect this line break.
         call.say("Listing authentication\n attempts for node \"" + call.node() + "\" ...");
         if (rows.isEmpty()) {
-            call.say("Node " + call.node() + " reported no authentication attempt stats");
+            call.conclude("Node " + call.node() + " reported no authentication attempt stats");
             return;
         }
         new Listing(call, isBySource ? COUNTS_BY_SOURCE : COUNTS).addAll(rows).printList();

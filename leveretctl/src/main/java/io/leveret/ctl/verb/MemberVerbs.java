@@ -18,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 /** Commands with which a node enters or leaves a cluster: see docs/operating/clustering.md. */
 final class MemberVerbs {
     private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
+    private static final String ALREADY_MEMBER = "The node is already a member of this cluster";
     private static final Option DISCARD =
             Option.flag("--force", "Deletes the messages that only this node has, instead of setting them aside");
 
@@ -37,7 +38,7 @@ final class MemberVerbs {
                 Verb.of(
                                 "join_cluster",
                                 Group.CLUSTER,
-                                "Resets the node, so that its next start joins the cluster of another node",
+                                "Resets the node, and joins the cluster of another node. A running broker is restarted for that",
                                 MemberVerbs::join)
                         .withArguments("<existing_cluster_member>")
                         .withOptions(
@@ -83,8 +84,9 @@ final class MemberVerbs {
         return HealthVerbs.state(call).equals("stopped");
     }
 
+    /** As in RabbitMQ 3.13, a broker that runs is stopped for the join, and started again. */
     private static void join(Call call) {
-        requireStopped(call);
+        boolean isStopped = isStopped(call);
         NodeAddress other = call.addressOf(call.argument(0));
         call.say("Clustering node " + call.node() + " with " + other.node());
         if (other.node().equals(call.node())) {
@@ -93,10 +95,33 @@ final class MemberVerbs {
         if (call.has("ram")) {
             call.print(NO_RAM);
         }
+        if (isStopped) {
+            joinWhileStopped(call, other);
+        } else if (call.client().isRunning() && runsIn(call.client().get("/nodes"), other.node())) {
+            call.print(ALREADY_MEMBER);
+        } else {
+            // A mistyped name must not cost the clients their connections.
+            call.client().at(other).get("/node");
+            ControlClient.accepted(call.client().ask("POST", "/node/process/stop_app", null));
+            try {
+                joinWhileStopped(call, other);
+            } finally {
+                ControlClient.accepted(call.client().ask("POST", "/node/process/start_app", null));
+            }
+        }
+    }
+
+    private static void joinWhileStopped(Call call, NodeAddress other) {
         if (change(call, "join_cluster", Map.of("control", other.host() + ":" + other.port()))
                 .has("already_member")) {
-            call.print("The node is already a member of this cluster");
+            call.print(ALREADY_MEMBER);
         }
+    }
+
+    private static boolean runsIn(JsonNode nodes, String name) {
+        return nodes.values().stream()
+                .anyMatch(each -> each.path("name").asString("").equals(name)
+                        && each.path("running").asBoolean(false));
     }
 
     private static void update(Call call) {
@@ -144,7 +169,7 @@ final class MemberVerbs {
                 .forEach(queue -> call.print("Deleted " + HealthVerbs.readable(queue) + ", which had no mirror"));
         answer.path("set_aside").forEach(each -> call.print("Set aside " + SetAsideVerbs.describe(each)));
         if (!answer.path("set_aside").isEmpty()) {
-            call.say(SetAsideVerbs.advice(call.node()) + ". A restore needs start_app first");
+            call.say(SetAsideVerbs.advice(call.node()) + ". A stopped node needs start_app before a restore");
         }
         return answer;
     }
@@ -166,9 +191,7 @@ final class MemberVerbs {
             return;
         }
         call.say("Removing node " + name + " from the cluster");
-        if (nodes.values().stream()
-                .anyMatch(each -> each.path("name").asString("").equals(name)
-                        && each.path("running").asBoolean(false))) {
+        if (runsIn(nodes, name)) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,
                     "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name

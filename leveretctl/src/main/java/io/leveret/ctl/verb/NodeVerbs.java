@@ -75,7 +75,7 @@ final class NodeVerbs {
         call.say("Will ping " + call.node() + ". This only checks if the OS process is running and registered with"
                 + " epmd. Timeout: 60000 ms.");
         try {
-            call.client().ask("GET", "/node", null);
+            call.client().state();
         } catch (NodeUnreachable e) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE, "Failed to connect and authenticate to " + call.node() + " in 60000 ms");

@@ -202,8 +202,6 @@ final class PermissionVerbs {
     private static Listing listOfUser(Call call, String kind, String words, List<String> columns) {
         Answer answer = call.client().ask("GET", PercentEncoding.path("users", call.argument(0), kind), null);
         call.say("Listing " + words + " for user \"" + call.argument(0) + "\" ...");
-        return new Listing(call, columns)
-                .addAll(answer.found(
-                        CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + call.argument(0) + "\"}")));
+        return new Listing(call, columns).addAll(answer.found(UserVerbs.noSuchUser(call.argument(0))));
     }
 }

@@ -171,7 +171,7 @@ final class QueueVerbs {
         }
         ControlClient.accepted(answer);
         String count = ready.isNumber() ? ready.asString() : "an unknown number of";
-        call.say("Queue was successfully deleted with " + count + " ready messages");
+        call.conclude("Queue was successfully deleted with " + count + " ready messages");
     }
 
     private static void purge(Call call) {

@@ -128,15 +128,10 @@ final class QuorumVerbs {
                 new String(body.toByteArray(), 0, Math.min(body.size(), SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
         Listing listing = new Listing(call, List.of("exchange", "routing_key", "payload_bytes", "payload"));
         listing.add(Map.of(
-                "exchange", printable(message.path("exchange").asString("")),
-                "routing_key", printable(message.path("key").asString("")),
+                "exchange", message.path("exchange"),
+                "routing_key", message.path("key"),
                 "payload_bytes", Texts.of(body.size()),
-                "payload", printable(payload)));
+                "payload", Texts.of(payload)));
         listing.printList();
-    }
-
-    /** A publisher must not control the operator's terminal. */
-    private static JsonNode printable(String text) {
-        return Texts.of(text.replaceAll("\\p{Cc}", "?"));
     }
 }

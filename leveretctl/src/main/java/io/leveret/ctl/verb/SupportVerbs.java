@@ -75,8 +75,8 @@ final class SupportVerbs {
                                 SupportVerbs::resolve)
                         .withArguments("<hostname>")
                         .withOptions(
-                                Option.value(
-                                        "--address-family", "<ipv4 | ipv6>", "The type of address (default: ipv4)"),
+                                Option.value("--address-family", "<ipv4 | ipv6>", "The type of address (default: ipv4)")
+                                        .or("-a"),
                                 Option.flag("--offline", "Resolves without a node, as this command always does")),
                 Verb.of(
                         "force_gc",

@@ -46,7 +46,8 @@ final class ThreadVerbs {
                                 Group.RUNTIME,
                                 "Shows the busiest threads until it is interrupted",
                                 ThreadVerbs::observe)
-                        .withOptions(Option.value("--interval", "<seconds>", "The time between updates (default: 5)")),
+                        .withOptions(Option.value("--interval", "<seconds>", "The time between updates (default: 5)")
+                                .or("-i")),
                 Verb.of(
                                 "runtime_thread_stats",
                                 Group.RUNTIME,

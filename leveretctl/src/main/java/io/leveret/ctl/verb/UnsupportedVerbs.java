@@ -21,7 +21,7 @@ final class UnsupportedVerbs {
 
     static List<Verb> all() {
         List<Verb> verbs = new ArrayList<>();
-        add(verbs, ERLANG, "eval", "eval_file", "exec", "remote_shell");
+        add(verbs, ERLANG, "exec", "remote_shell");
         add(verbs, SECRETS, "encode", "decode");
         add(verbs, MEMBERS, "add_member", "delete_member", "grow", "shrink");
         add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");

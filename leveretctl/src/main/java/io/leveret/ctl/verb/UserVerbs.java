@@ -140,20 +140,26 @@ final class UserVerbs {
         call.client().get("/node");
         String user = call.argument(0);
         call.say("Authenticating user \"" + user + "\" ...");
-        ObjectNode body = Texts.NODES
-                .objectNode()
-                .put("username", user)
-                .put("password", password(call, 1))
-                .put("peer_host", "127.0.0.1");
-        Answer answer = call.client().ask("POST", "/authenticate?by=operator", body);
-        if (!answer.isOk()) {
+        if (authenticated(call, user, password(call, 1)) == null) {
             throw CtlFailure.error(
                     CtlFailure.DATA,
                     "Error: failed to authenticate user \"" + user + "\"\nuser '" + user + "' - invalid credentials");
         }
-        if (call.isVerbose() || call.isJson()) {
+        if (call.isJson()) {
             call.tell("Success");
         }
+        call.conclude("Success");
+    }
+
+    /** The user, or null for wrong credentials. If the node cannot tell, as under the login throttle, the command fails. */
+    static @Nullable JsonNode authenticated(Call call, String user, String password) {
+        ObjectNode body = Texts.NODES
+                .objectNode()
+                .put("username", user)
+                .put("password", password)
+                .put("peer_host", "127.0.0.1");
+        Answer answer = call.client().ask("POST", "/authenticate?by=operator", body);
+        return answer.status() == 401 ? null : ControlClient.accepted(answer).body();
     }
 
     private static void changePassword(Call call) {
@@ -210,8 +216,12 @@ final class UserVerbs {
         String user = call.options().getOrDefault("user", "guest");
         Answer answer = call.client().ask("GET", PercentEncoding.path("user-limits", user), null);
         call.say("Listing limits for user \"" + user + "\" ...");
-        JsonNode first = ControlClient.accepted(answer).body().path(0);
+        JsonNode first = answer.found(noSuchUser(user)).path(0);
         call.print(first.has("value") ? Texts.sortedJson(first.path("value")) : "{}");
+    }
+
+    static CtlFailure noSuchUser(String user) {
+        return CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + user + "\"}");
     }
 
     private static void setLimits(Call call) {
@@ -229,7 +239,7 @@ final class UserVerbs {
                                     + "}] in user-limits");
                 });
         if (user(call) == null) {
-            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "{:no_such_user, \"" + call.argument(0) + "\"}");
+            throw noSuchUser(call.argument(0));
         }
         limits.properties().forEach(entry -> {
             ObjectNode body = Texts.NODES.objectNode().set("value", entry.getValue());

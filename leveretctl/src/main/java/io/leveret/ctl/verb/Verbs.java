@@ -14,6 +14,7 @@ public final class Verbs {
                     BackupVerbs.all(),
                     ConnectionVerbs.all(),
                     DefinitionVerbs.all(),
+                    EvalVerbs.all(),
                     FeatureVerbs.all(),
                     FederationVerbs.all(),
                     HealthVerbs.all(),

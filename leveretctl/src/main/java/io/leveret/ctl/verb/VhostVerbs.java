@@ -23,7 +23,8 @@ final class VhostVerbs {
     private static final List<String> LIMITS = List.of("max-connections", "max-queues");
 
     private static final Option[] METADATA = {
-        Option.value("--description", "<description>", "A description of the virtual host"),
+        Option.value("--description", "<description>", "A description of the virtual host")
+                .or("-d"),
         Option.value("--tags", "<tag,...>", "Its tags, separated by commas"),
         Option.value("--default-queue-type", "<type>", "classic or quorum, for queues that are declared without a type")
     };
@@ -113,7 +114,8 @@ final class VhostVerbs {
         if (call.has("tags")) {
             body.set(
                     "tags",
-                    Texts.of(List.of(call.options().getOrDefault("tags", "").split(","))));
+                    Texts.of(List.of(
+                            call.options().getOrDefault("tags", "").strip().split("\\s*,\\s*"))));
         }
         ControlClient.accepted(call.client().ask("PUT", PercentEncoding.path("vhosts", call.argument(0)), body));
     }
@@ -134,7 +136,7 @@ final class VhostVerbs {
         }
         ControlClient.accepted(
                 call.client().ask("PUT", path, Texts.NODES.objectNode().put("tracing", isOn)));
-        call.say("Trace " + (isOn ? "enabled" : "disabled") + " for vhost " + call.vhost());
+        call.conclude("Trace " + (isOn ? "enabled" : "disabled") + " for vhost " + call.vhost());
     }
 
     private static void setTags(Call call) {

@@ -73,7 +73,7 @@ class DiagnosticVerbsTest extends CtlTest {
         answer(
                 "POST /backup/%2F/q/read?offset=0",
                 "{'messages':[{},{'exchange':'x','key':'k','body':['YQ==','Gw==']}]}");
-        assertThat(run("peek", "q", "2", "-s").out()).isEqualTo("x\tk\t2\ta?\n");
+        assertThat(run("peek", "q", "2", "-s").out()).isEqualTo("x\tk\t2\ta\\033\n");
         assertThat(run("peek", "q", "3").err()).contains("does not have a message at that position");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.ctl.CtlTest;
 import io.leveret.ctl.client.CtlFailure;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +14,43 @@ class MemberVerbsTest extends CtlTest {
     void aNodeThatRunsIsNotReset() {
         answers.put("GET /node/process", "200 {\"state\":\"paused\"}");
 
-        assertThat(List.of(run("reset"), run("force_reset"), run("join_cluster", "rabbit@mq2")))
+        assertThat(List.of(run("reset"), run("force_reset")))
                 .allMatch(each -> each.status() == 64 && each.err().contains("rabbitmqctl stop_app"));
+        assertThat(requests).noneMatch(each -> each.startsWith("POST"));
+    }
+
+    @Test
+    void aRunningMemberIsNotStoppedToJoinItsOwnCluster() {
+        answers.put("GET /node/process", "200 {\"state\":\"running\"}");
+        answers.put("GET /nodes", "200 [{\"name\":\"rabbit@mq2\",\"running\":true}]");
+
+        assertThat(run("-q", "join_cluster", "rabbit@mq2"))
+                .isEqualTo(new Run(0, "The node is already a member of this cluster\n", ""));
+        assertThat(requests).noneMatch(each -> each.startsWith("POST"));
+    }
+
+    @Test
+    void aRunningNodeIsStoppedForAJoinAndStartedAgainAlsoIfThatFails() {
+        answers.put("GET /node/process", "200 {\"state\":\"running\"}");
+        answers.put("GET /nodes", "200 []");
+        answers.put("POST /node/process/stop_app", "204");
+        answers.put("POST /node/process/start_app", "204");
+        String members =
+                "other@localhost=127.0.0.1:1:2:3:" + server.getAddress().getPort();
+        Map<String, String> settings = Map.of("RABBITMQ_ERLANG_COOKIE", "clover", "LEVERET_INITIAL_MEMBERS", members);
+
+        for (String answer : List.of("200 {}", "400 {\"reason\":\"too old\"}")) {
+            requests.clear();
+            answers.put("POST /node/process/join_cluster", answer);
+            assertThat(run(settings, "join_cluster", "other").status()).isEqualTo(answer.startsWith("200") ? 0 : 69);
+            assertThat(requests.stream().filter(each -> each.startsWith("POST")))
+                    .extracting(each -> each.split("[/ ]")[4])
+                    .containsExactly("stop_app", "join_cluster", "start_app");
+        }
+
+        requests.clear();
+        answers.put("GET /node", "503 {\"reason\":\"the peer is starting\"}");
+        assertThat(run(settings, "join_cluster", "other").err()).contains("the peer is starting");
         assertThat(requests).noneMatch(each -> each.startsWith("POST"));
     }
 

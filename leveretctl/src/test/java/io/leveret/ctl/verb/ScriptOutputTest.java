@@ -58,6 +58,40 @@ class ScriptOutputTest extends CtlTest {
     }
 
     @Test
+    void theSpellingsOfRabbitMqAreAccepted() {
+        answer("GET /users", "200 [{'name':'a','tags':[]}]");
+        assertThat(run("--version")).isEqualTo(new Run(0, "3.13.7\n", ""));
+        assertThat(run("--data-dir", ".", "list_users", "-t", "2147483647", "--formatter", "JSON_stream"))
+                .isEqualTo(new Run(0, "{\"user\":\"a\",\"tags\":[]}\n", ""));
+        assertThat(run("list_users", "--no-quiet").out()).startsWith("Listing users");
+
+        run("add_vhost", "v", "-d", "text", "--tags", "a, b");
+        assertThat(requests).contains("PUT /vhosts/v {\"description\":\"text\",\"tags\":[\"a\",\"b\"]}");
+        run("set_policy", "--priority", "2147483647", "p", "^a", "{}");
+        assertThat(requests).anyMatch(each -> each.startsWith("PUT") && each.contains("\"priority\":2147483647"));
+        assertThat(run("set_policy", "--priority", "2147483648", "p", "^a", "{}")
+                        .status())
+                .isEqualTo(64);
+    }
+
+    @Test
+    void aStoppedBrokerAnswersAPing() {
+        answer("GET /node", "503 {'reason':'the broker on this node is stopped'}");
+        answer("GET /node/process", "200 {'state':'stopped'}");
+        assertThat(run("-q", "ping")).isEqualTo(new Run(0, "Ping succeeded\n", ""));
+    }
+
+    @Test
+    void noMoreConnectionsAreClosedThanTheLimitSays() {
+        answer("GET /connections", "200 [{'name':'a','vhost':'v'},{'name':'b','vhost':'v'}]");
+        answer("DELETE /connections/a", "204");
+        assertThat(run("-q", "close_all_connections", "-p", "v", "--limit", "1", "why")
+                        .out())
+                .isEqualTo("Closed 1 connections\n");
+        assertThat(requests).doesNotContain("DELETE /connections/b");
+    }
+
+    @Test
     void jsonIsAlwaysJson() {
         answer("PUT /cluster-name", "204");
         answer("GET /overview", "200 {'rabbitmq_version':'3.13.7'}");

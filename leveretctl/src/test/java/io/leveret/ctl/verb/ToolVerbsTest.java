@@ -68,7 +68,7 @@ class ToolVerbsTest extends CtlTest {
 
     @Test
     void whatCannotBeDoneIsRefusedWithAReason() {
-        assertThat(run("eval", "--option", "1+1."))
+        assertThat(run("exec", "--option", "1+1"))
                 .isEqualTo(new Run(69, "", "Error:\nLeveret runs on Java, not on Erlang\n"));
         assertThat(run("shrink", NODE).err()).contains("'drain'");
     }

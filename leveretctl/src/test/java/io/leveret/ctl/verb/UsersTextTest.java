@@ -23,6 +23,27 @@ class UsersTextTest extends CtlTest {
     }
 
     @Test
+    void aNameCannotAddALineToASentenceOrAnError() {
+        answers.put(
+                "GET /health/checks/node-is-quorum-critical",
+                "503 {\"status\":\"failed\",\"queues\":[{\"name\":\"a\\u001b[1m\\u009b\",\"vhost\":\"b\\nc\"}]}");
+        assertThat(run("check_if_node_is_quorum_critical").err())
+                .startsWith("queue 'a\\033[1m\\u009b' in vhost 'b\\012c' will")
+                .hasLineCount(1);
+
+        Run missing = run("purge_queue", "--vhost=a\tb", "c\nd");
+        assertThat(missing.out()).isEqualTo("Purging queue 'c\\012d' in vhost 'a\\011b' ...\n");
+        assertThat(missing.err()).contains("queue 'c\\012d' not found");
+        assertThat(run("list_users", "\033[2J").err() + run("\033[2J").err()).doesNotContain("\033");
+    }
+
+    @Test
+    void aNameLeavesTheLayoutOfATableAlone() {
+        policyIsNamed("\\t");
+        assertThat(run("list_policies", "-s").out()).startsWith("\t\\011\t");
+    }
+
+    @Test
     void aNameIsNoFormulaInCsv() {
         policyIsNamed("=1+1");
         assertThat(run("list_policies", "--formatter", "csv").out()).contains("\"'=1+1\"", "\"-1\"");

@@ -1,6 +1,5 @@
 package io.leveret.admin.web.api;
 
-import io.leveret.model.view.ImportReport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.view.ImportReport;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -111,7 +111,8 @@ class ToolRoutesTest extends AdminTest {
     @Test
     void anUploadedFileHasADryRun() throws Exception {
         NODE.on("POST /definitions?dry-run=true", request -> FakeNode.json(200, ImportReport.of(false, List.of())));
-        String form = "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.json\"\r\n\r\n{}\r\n--b--\r\n";
+        String form =
+                "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.json\"\r\n\r\n{}\r\n--b--\r\n";
         HttpResponse<String> answer = HTTP.send(
                 request("POST", "/definitions?dry-run=true", form)
                         .header("Content-Type", "multipart/form-data; boundary=b")

@@ -16,6 +16,14 @@ public final class FeatureResource {
     /** Scripts ask for these. They are always on. */
     private static final List<FeatureView> OF_RABBITMQ = List.of(
             feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
+            feature("classic_queue_type_delivery_support", "Bug fix for classic queue deliveries using mixed versions"),
+            feature("direct_exchange_routing_v2", "v2 direct exchange routing implementation"),
+            feature("feature_flags_v2", "Feature flags subsystem V2"),
+            feature("listener_records_in_ets", "Store listener records outside the metadata store"),
+            feature("message_containers", "Message containers"),
+            feature("message_containers_deaths_v2", "Bug fix for dead letter cycle detection"),
+            feature("quorum_queue_non_voters", "Allows new quorum queue members to be added as non voters initially"),
+            feature("tracking_records_in_ets", "Store tracking records outside the metadata store"),
             feature("detailed_queues_endpoint", "Serve /api/queues/detailed"),
             feature("drop_unroutable_metric", "Count unroutable publishes to be dropped in stats"),
             feature("empty_basic_get_metric", "Count AMQP `basic.get` on empty queues in stats"),

@@ -1,0 +1,49 @@
+package io.leveret.ctl.verb;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An Erlang expression, reduced so that it can be looked up in a table. Pure.
+ *
+ * @param shape without white space, and with {@code $} for each binary
+ * @param strings the contents of its strings and binaries, in their order
+ */
+record ErlangExpression(String shape, List<String> strings) {
+    private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"", Pattern.DOTALL);
+    private static final Pattern BINARY = Pattern.compile("list_to_binary\\(\"\"\\)|<<\"\"(/utf8)?>>");
+    private static final Pattern ESCAPE = Pattern.compile(
+            "\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{2})|x\\{(\\p{XDigit}{1,5})}|\\^(.)|(.))", Pattern.DOTALL);
+
+    private static final String LETTERS = "bdefnrstv";
+    private static final String MEANINGS = "\b\177\033\f\n\r \t\013";
+
+    static ErlangExpression of(String text) {
+        List<String> strings = new ArrayList<>();
+        String rest = STRING.matcher(text).replaceAll(string -> {
+            strings.add(unescaped(string.group(1)));
+            return "\"\"";
+        });
+        return new ErlangExpression(BINARY.matcher(rest.replaceAll("\\s+", "")).replaceAll("\\$"), strings);
+    }
+
+    private static String unescaped(String text) {
+        return ESCAPE.matcher(text).replaceAll(escape -> {
+            String hex = escape.group(2) == null ? escape.group(3) : escape.group(2);
+            int meant;
+            if (escape.group(1) != null) {
+                meant = Integer.parseInt(escape.group(1), 8);
+            } else if (hex != null) {
+                meant = Integer.parseInt(hex, 16);
+            } else if (escape.group(4) != null) {
+                meant = escape.group(4).charAt(0) & 31;
+            } else {
+                int letter = LETTERS.indexOf(escape.group(5));
+                meant = letter < 0 ? escape.group(5).codePointAt(0) : MEANINGS.charAt(letter);
+            }
+            return Matcher.quoteReplacement(Character.toString(meant));
+        });
+    }
+}

@@ -1,0 +1,178 @@
+package io.leveret.ctl.verb;
+
+import static io.leveret.ctl.verb.ErlangTerm.atom;
+import static io.leveret.ctl.verb.ErlangTerm.atoms;
+import static io.leveret.ctl.verb.ErlangTerm.binary;
+import static io.leveret.ctl.verb.ErlangTerm.list;
+import static io.leveret.ctl.verb.ErlangTerm.string;
+import static io.leveret.ctl.verb.ErlangTerm.tuple;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.Causes;
+import io.leveret.model.RabbitMq;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * {@code eval} and {@code eval_file}. They run no code, but answer the expressions that Puppet, Chef and cluster scripts use: see
+ * docs/reference/cli.md. An expression may hold a password, so no message repeats it.
+ */
+final class EvalVerbs {
+    private static final int EXPRESSION_BYTES_MAX = 64 << 10;
+
+    /** Lines of a command, and the parts of expressions that it replaces. The first match counts. */
+    private static final String ALTERNATIVES = """
+            federation_status rabbit_federation
+            shovel_status rabbit_shovel
+            delete_queue rabbit_amqqueue:delete rabbit_amqqueue:internal_delete
+            purge_queue rabbit_amqqueue:purge
+            import_definitions :declare( rabbit_binding:add
+            list_queues rabbit_amqqueue:
+            list_exchanges rabbit_exchange:
+            list_bindings rabbit_binding:
+            list_vhosts rabbit_vhost:
+            list_policies rabbit_policy:
+            authenticate_user check_user
+            list_permissions _permissions
+            list_users rabbit_auth_backend
+            list_connections rabbit_networking:
+            alarms rabbit_alarm:
+            maybe_stuck maybe_stuck
+            memory_breakdown :memory(
+            log_location log_locations
+            cipher_suites cipher_suites
+            erlang_cookie_hash get_cookie
+            environment application:get_
+            status which_applications
+            cluster_status mnesia rabbit_nodes: rabbit_db_cluster:
+            """;
+
+    private EvalVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                                "eval",
+                                Group.OPERATIONS,
+                                "Answers the Erlang expressions that Puppet, Chef and cluster scripts use",
+                                call -> eval(call, call.arguments().isEmpty() ? read(call) : call.argument(0)))
+                        .withArguments("[<expression>]", 0, Verb.ANY_NUMBER),
+                Verb.of(
+                                "eval_file",
+                                Group.OPERATIONS,
+                                "As 'eval', with the expression in a file",
+                                call -> eval(call, read(call)))
+                        .withArguments("<file_path>", 1, Verb.ANY_NUMBER));
+    }
+
+    /** Reads the file that the argument names, or standard input. */
+    private static String read(Call call) {
+        try (InputStream in =
+                call.arguments().isEmpty() ? System.in : Files.newInputStream(Path.of(call.argument(0)))) {
+            byte[] bytes = in.readNBytes(EXPRESSION_BYTES_MAX + 1);
+            if (bytes.length > EXPRESSION_BYTES_MAX) {
+                throw UsageFailure.badArgument("the expression is longer than 64 KiB");
+            }
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw UsageFailure.badArgument("cannot read the expression: " + Causes.describe(e));
+        }
+    }
+
+    private static void eval(Call call, String text) {
+        ErlangExpression expression = ErlangExpression.of(text);
+        if (!expression.shape().endsWith(".")) {
+            throw CtlFailure.error(CtlFailure.USAGE, "syntax error: an expression must end with a full stop");
+        }
+        ErlangTerm value = value(call, expression);
+        call.tell(value.text(), HealthVerbs.result(call).set("value", value.json()));
+    }
+
+    private static ErlangTerm value(Call call, ErlangExpression expression) {
+        return switch (expression.shape()) {
+            case "rabbit_access_control:check_user_pass_login($,$)." -> login(call, expression);
+            case "node()." -> fixed(call, atom(call.node()));
+            case "rabbit_misc:version()." -> fixed(call, string(RabbitMq.VERSION));
+            case "rabbit_mnesia:node_type()." -> fixed(call, atom("disc"));
+            case "application:get_env(rabbit,plugins_dir)." -> fixed(call, atom("undefined"));
+            case "rabbit:is_running().",
+                    "rabbit_nodes:is_running(node(),rabbit).",
+                    "lists:keymember(rabbit,1,application:which_applications())." ->
+                ErlangTerm.of(HealthVerbs.state(call).equals("running"));
+            case "rabbit_mnesia:is_clustered()." ->
+                ErlangTerm.of(call.client().get("/nodes").size() > 1);
+            case "rabbit_mnesia:cluster_nodes(all).", "mnesia:system_info(db_nodes)." -> nodes(call, node -> true);
+            case "rabbit_mnesia:cluster_nodes(running).",
+                    "mnesia:system_info(running_db_nodes).",
+                    "rabbit_nodes:list_running()." -> nodes(call, EvalVerbs::isRunning);
+            case "nodes()." -> nodes(call, node -> isRunning(node) && !isTarget(call, node));
+            case "rabbit_node_monitor:partitions()." ->
+                atoms(call.client().get("/nodes").values().stream()
+                        .filter(node -> isTarget(call, node))
+                        .flatMap(node -> node.path("partitions").values().stream())
+                        .toList());
+            case "rabbit_nodes:cluster_name()." ->
+                binary(call.client().get("/cluster-name").path("name").asString(""));
+            default -> throw unknown(call, expression.shape());
+        };
+    }
+
+    /** Scripts take any answer as a sign of life, so the node is asked. */
+    private static ErlangTerm fixed(Call call, ErlangTerm value) {
+        HealthVerbs.state(call);
+        return value;
+    }
+
+    private static ErlangTerm login(Call call, ErlangExpression expression) {
+        if (expression.strings().size() != 2) {
+            throw unknown(call, expression.shape());
+        }
+        String name = expression.strings().get(0);
+        JsonNode user = UserVerbs.authenticated(call, name, expression.strings().get(1));
+        if (user == null) {
+            return tuple(atom("refused"), binary(name), string("user '~ts' - invalid credentials"), list(binary(name)));
+        }
+        ErlangTerm tags = atoms(List.copyOf(user.path("tags").values()));
+        ErlangTerm backend = tuple(atom("rabbit_auth_backend_internal"), atom("none"));
+        return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));
+    }
+
+    private static ErlangTerm nodes(Call call, Predicate<JsonNode> which) {
+        return atoms(call.client().get("/nodes").values().stream()
+                .filter(which)
+                .map(node -> node.path("name"))
+                .toList());
+    }
+
+    private static boolean isRunning(JsonNode node) {
+        return node.path("running").asBoolean(false);
+    }
+
+    private static boolean isTarget(Call call, JsonNode node) {
+        return node.path("name").asString("").equals(call.node());
+    }
+
+    private static CtlFailure unknown(Call call, String shape) {
+        String advice = shape.contains("application:set_env")
+                ? "Put the setting into rabbitmq.conf, and restart the node"
+                : ALTERNATIVES
+                        .lines()
+                        .map(line -> List.of(line.split(" ")))
+                        .filter(words -> words.stream().skip(1).anyMatch(shape::contains))
+                        .findFirst()
+                        .map(words -> "Use '" + call.program() + " " + words.get(0) + "' instead")
+                        .orElse("'" + call.program() + " help' lists the commands to use instead");
+        return CtlFailure.error(
+                CtlFailure.UNAVAILABLE, "Leveret runs on Java, and cannot evaluate this Erlang expression. " + advice);
+    }
+}
