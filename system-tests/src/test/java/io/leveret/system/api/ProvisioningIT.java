@@ -7,6 +7,7 @@ import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Requirement;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -58,22 +59,9 @@ class ProvisioningIT {
 
     private static String play(String name) throws Exception {
         Path playbook = Cluster.HOME.resolve("system-tests/src/test/clients/ansible/provision.yml");
-        cluster.run(
-                name,
-                List.of(ANSIBLE, "-e", "http_port=" + cluster.adminPort(), playbook.toString()),
-                Map.of(
-                        "PATH",
-                        Cluster.HOME.resolve("bin") + ":" + System.getenv("PATH"),
-                        "LC_ALL",
-                        "C.UTF-8",
-                        "no_proxy",
-                        "localhost",
-                        "LEVERET_NODE_NAME",
-                        NODE,
-                        "LEVERET_SECRET_FILE",
-                        cluster.folder().resolve("secret").toString(),
-                        "LEVERET_CONTROL",
-                        cluster.host(1) + ":" + cluster.controlPort(1)));
+        Map<String, String> environment = new HashMap<>(cluster.commandEnvironment(1));
+        environment.putAll(Map.of("LC_ALL", "C.UTF-8", "no_proxy", "localhost"));
+        cluster.run(name, List.of(ANSIBLE, "-e", "http_port=" + cluster.adminPort(), playbook.toString()), environment);
         Process ansible = cluster.process(name);
         assertThat(ansible.waitFor(10, TimeUnit.MINUTES)).isTrue();
         String output = Files.readString(cluster.folder().resolve(name + ".log"));

@@ -486,6 +486,19 @@ public final class Cluster extends BrokerCluster {
                 });
     }
 
+    /** The variables with which a script finds {@code rabbitmqctl} and its siblings, and these find the node. */
+    public Map<String, String> commandEnvironment(int node) {
+        return Map.of(
+                "PATH",
+                programs.resolve("bin") + ":" + System.getenv("PATH"),
+                "LEVERET_NODE_NAME",
+                nodeName(node),
+                "LEVERET_SECRET_FILE",
+                secret.toString(),
+                "LEVERET_CONTROL",
+                host(node) + ":" + controlPort(node));
+    }
+
     /** Runs leveretctl against a node. */
     public Output ctl(int node, String... words) throws Exception {
         List<String> command =

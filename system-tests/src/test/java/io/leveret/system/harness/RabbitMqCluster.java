@@ -174,6 +174,24 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     @Override
     public void launch(int node) throws IOException {
+        // Beside a busy test Erlang needs minutes to start, unless it has its own session, and so its own share of the
+        // CPU.
+        List<String> command = on(node, "setsid");
+        command.add(server());
+        run("rabbit" + node, command, environment(node));
+    }
+
+    /** The variables with which a script finds {@code rabbitmqctl} and its siblings, and these find the first node. */
+    public Map<String, String> commandEnvironment() {
+        Map<String, String> environment = environment(1);
+        environment.put(
+                "PATH", Path.of(server()).getParent() + ":" + environment.getOrDefault("PATH", System.getenv("PATH")));
+        // One scheduler that does not spin starts a command sooner.
+        environment.put("RABBITMQ_CTL_ERL_ARGS", "+S 1 +sbwt none +sbwtdcpu none +sbwtdio none");
+        return environment;
+    }
+
+    private Map<String, String> environment(int node) {
         Map<String, String> environment = new HashMap<>(epmd());
         environment.put("RABBITMQ_DIST_PORT", String.valueOf(ports.get(node - 1).distribution()));
         if (home != null) {
@@ -192,11 +210,7 @@ public final class RabbitMqCluster extends BrokerCluster {
         environment.put("RABBITMQ_LOGS", "-");
         // The script then becomes the node, and is not its parent. So signals reach the node.
         environment.put("RUNNING_UNDER_SYSTEMD", "true");
-        // Beside a busy test Erlang needs minutes to start, unless it has its own session, and so its own share of the
-        // CPU.
-        List<String> command = on(node, "setsid");
-        command.add(server());
-        run("rabbit" + node, command, environment);
+        return environment;
     }
 
     @Override
