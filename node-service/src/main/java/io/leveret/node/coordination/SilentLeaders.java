@@ -15,10 +15,10 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,29 +56,28 @@ public final class SilentLeaders {
     private void check() {
         executor.schedule(this::check, watch.interval().toNanos());
         ClusterImage image = store.cluster();
+        boolean mayAct = store.isRaftLeader() && new FeatureFlags(image).isEnabled(Feature.EARLY_FAILOVER);
+        Set<NodeName> voters = mayAct ? store.voters() : Set.of();
+        List<NodeName> silent = voters.stream()
+                .filter(each -> !each.equals(store.localNode()) && store.isSilent(each, watch.suspicion()))
+                .toList();
         Map<NodeName, Long> probed = new HashMap<>();
-        if (new FeatureFlags(image).isEnabled(Feature.EARLY_FAILOVER)) {
-            for (ClusterNode node : image.nodes().values()) {
-                PeerLink link = transport.link(node.name());
-                if (link != null && node.isLive() && store.isSilent(node.name(), watch.suspicion())) {
-                    link.probe();
-                    probed.put(node.name(), link.reads());
-                }
+        for (NodeName each : silent) {
+            PeerLink link = transport.link(each);
+            if (link != null && image.isLive(each)) {
+                link.probe();
+                probed.put(each, link.reads());
             }
         }
-        for (NodeName each : watch.check(probed)) {
+        for (NodeName each : watch.check(probed, silent.size(), voters.size())) {
             if (image.load(each).leaders() > 0 && proposing.add(each)) {
                 takeOver(Objects.requireNonNull(image.node(each)));
             }
         }
     }
 
-    /** A Raft leader that is cut off hears nobody. Its proposal would wait, and take effect when the network is back. */
     private void takeOver(ClusterNode node) {
-        store.clusterUpToDate()
-                .thenCompose(image -> store.isSilent(node.name(), watch.suspicion())
-                        ? store.propose(new ClusterCommand.TakeOver(node.name(), node.boot()))
-                        : CompletableFuture.completedFuture(Outcome.UNCHANGED))
+        store.propose(new ClusterCommand.TakeOver(node.name(), node.boot()))
                 .whenComplete((outcome, failure) -> executor.execute(() -> {
                     proposing.remove(node.name());
                     if (Outcome.UPDATED.equals(outcome)) {

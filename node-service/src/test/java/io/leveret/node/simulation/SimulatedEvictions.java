@@ -78,7 +78,7 @@ final class SimulatedEvictions {
             cluster.nodes.stream()
                     .filter(each -> !each.isAlive || each.isCutOff)
                     .forEach(each -> silent.put(each.name, 0L));
-            for (NodeName each : silence.check(silent)) {
+            for (NodeName each : silence.check(silent, silent.size(), cluster.nodes.size())) {
                 ClusterNode recorded = cluster.metadata.newest().node(each);
                 if (recorded != null) {
                     cluster.metadata.propose(new ClusterCommand.TakeOver(each, recorded.boot()));

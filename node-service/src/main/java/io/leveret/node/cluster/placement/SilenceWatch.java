@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.placement;
 
+import io.leveret.model.Majority;
 import io.leveret.model.NodeName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +40,15 @@ public final class SilenceWatch {
      * Returns the nodes whose queues are due to be taken over. One that stays silent is due again and again.
      *
      * @param probed the nodes under suspicion, each with a number that changes whenever anything arrives on its link
+     * @param silent how many of the {@code voters} do not answer Raft, including those that are down
      */
-    public List<NodeName> check(Map<NodeName, Long> probed) {
+    public List<NodeName> check(Map<NodeName, Long> probed, int silent, int voters) {
+        if (voters - silent < Majority.of(voters)) {
+            // This node may be the one that hears nothing. If it can still send, the others would commit what it
+            // proposes.
+            suspects.clear();
+            return List.of();
+        }
         suspects.keySet().retainAll(probed.keySet());
         List<NodeName> due = new ArrayList<>();
         probed.forEach((node, reads) -> {

@@ -11,13 +11,14 @@ class SilenceWatchTest {
     private static final NodeName A = new NodeName("a");
 
     private final SilenceWatch watch = new SilenceWatch(Duration.ofSeconds(2));
+    private int silent = 1;
 
     /** One check for each character: a digit counts the reads from a suspect, and a dash is an answer to Raft. */
     private String due(String checks) {
         StringBuilder due = new StringBuilder();
         checks.chars()
                 .forEach(each -> due.append(
-                        watch.check(each == '-' ? Map.of() : Map.of(A, (long) each))
+                        watch.check(each == '-' ? Map.of() : Map.of(A, (long) each), silent, 3)
                                         .isEmpty()
                                 ? '.'
                                 : '!'));
@@ -28,6 +29,15 @@ class SilenceWatchTest {
     void aNodeIsDueAfterTheWholeSilence() {
         assertThat(due("1111111111")).isEqualTo("....!....!");
         assertThat(watch.suspicion().plus(watch.interval().multipliedBy(4))).hasSeconds(2);
+    }
+
+    @Test
+    void aRaftLeaderThatHearsNoMajoritySuspectsNobody() {
+        assertThat(due("1111")).doesNotContain("!");
+        silent = 2;
+        assertThat(due("1111111111")).doesNotContain("!");
+        silent = 1;
+        assertThat(due("11111")).isEqualTo("....!");
     }
 
     @Test
