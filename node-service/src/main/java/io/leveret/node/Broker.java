@@ -13,6 +13,7 @@ import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.peer.NettyPeerTransport;
 import io.leveret.node.cluster.placement.PlacementController;
 import io.leveret.node.cluster.placement.PlacementSettings;
+import io.leveret.node.cluster.placement.PlacementSync;
 import io.leveret.node.cluster.progress.ProgressExchange;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 import io.leveret.node.cluster.raft.StoredMetadata;
@@ -329,7 +330,7 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     private FeatureKeeper keepFeatures() {
-        return open(new FeatureKeeper(store, new FeatureFile(data.path()), control.version(), faults));
+        return open(new FeatureKeeper(store, new FeatureFile(data.path()), control.version(), config.zone(), faults));
     }
 
     private SeenProcesses meetCluster() throws IOException, InterruptedException, ExecutionException {
@@ -361,6 +362,7 @@ final class Broker implements MemberCommands.OpenBroker {
         parts.planner.controller(placement);
         placement.start();
         SilentLeaders.watch(store, transport, loops.next(), config.failover().leaderSilence());
+        PlacementSync.start(store, loops.next(), replicas::synchronise);
     }
 
     /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */

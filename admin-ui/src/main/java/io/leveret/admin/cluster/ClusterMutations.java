@@ -7,15 +7,25 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMutations {
     private ClusterMutations() {}
 
-    /** Distributes the leaders of queues evenly over the nodes. @param by {@code number} or {@code load}; null for the former */
-    public static Mutation rebalance(@Nullable String by) {
-        ControlPath path = ControlPath.of("rebalance", "queues");
+    /** Distributes the replicas and leaders of queues evenly over the nodes. @param by {@code number} or {@code load}; null for the former */
+    public static Mutation rebalance(@Nullable String by, boolean isLeadersOnly) {
         return Mutation.act(
                 "rebalance",
                 new Mutation.Subject("queues", "", "all", null),
                 "POST",
-                by == null ? path : path.with("by", by),
+                rebalancePath("queues", by, isLeadersOnly),
                 null);
+    }
+
+    /** Where to read what {@link #rebalance} would do. */
+    public static ControlPath rebalancePlan(@Nullable String by, boolean isLeadersOnly) {
+        return rebalancePath("plan", by, isLeadersOnly);
+    }
+
+    private static ControlPath rebalancePath(String last, @Nullable String by, boolean isLeadersOnly) {
+        ControlPath path = ControlPath.of("rebalance", last);
+        ControlPath weighed = by == null ? path : path.with("by", by);
+        return isLeadersOnly ? weighed.with("leaders-only", "true") : weighed;
     }
 
     public static Mutation rename(String name) {

@@ -39,8 +39,14 @@ class MaintenanceApi {
     Object whatIf(
             @RequestParam(defaultValue = "") String lose,
             @RequestParam(defaultValue = "") String stop,
+            @RequestParam(name = "lose-zone", defaultValue = "") String zones,
             SignedInUser user) {
-        return queries.get(ControlPath.of("what-if").with("lose", lose).with("stop", stop), WhatIf.class)
+        return queries.get(
+                        ControlPath.of("what-if")
+                                .with("lose", lose)
+                                .with("stop", stop)
+                                .with("lose-zone", zones),
+                        WhatIf.class)
                 .naming(user::maySee);
     }
 

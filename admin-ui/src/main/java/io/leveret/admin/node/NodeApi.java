@@ -12,6 +12,7 @@ import io.leveret.admin.web.api.ApiResponses;
 import io.leveret.admin.web.api.ListQuery;
 import io.leveret.admin.web.api.SampleWindows;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.view.FeatureView;
 import io.leveret.model.view.MemoryParts;
 import io.leveret.model.view.NodeView;
@@ -120,7 +121,17 @@ class NodeApi {
 
     @PostMapping("/rebalance/queues")
     @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> rebalance(@RequestParam(name = "by", required = false) @Nullable String by) {
-        return ApiResponses.of(commands.apply(ClusterMutations.rebalance(by)));
+    ResponseEntity<Object> rebalance(
+            @RequestParam(name = "by", required = false) @Nullable String by,
+            @RequestParam(name = "leaders-only", defaultValue = "false") boolean isLeadersOnly) {
+        return ApiResponses.of(commands.apply(ClusterMutations.rebalance(by, isLeadersOnly)));
+    }
+
+    @GetMapping("/rebalance/plan")
+    @RequiresTag(Tag.ADMINISTRATOR)
+    Object rebalancePlan(
+            @RequestParam(name = "by", required = false) @Nullable String by,
+            @RequestParam(name = "leaders-only", defaultValue = "false") boolean isLeadersOnly) {
+        return queries.get(ClusterMutations.rebalancePlan(by, isLeadersOnly), RebalancePlan.class);
     }
 }

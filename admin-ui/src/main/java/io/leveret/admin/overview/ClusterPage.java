@@ -20,16 +20,19 @@ import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.PageQuery;
 import io.leveret.admin.web.page.TableList;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.QueueMoves;
+import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.WhatIf;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.NodeView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -73,6 +76,14 @@ class ClusterPage {
                 nodes.stream()
                         .map(node -> frame.cluster().shortName(node.name()))
                         .toList());
+        model.addAttribute(
+                "zones",
+                nodes.stream()
+                        .map(NodeView::zone)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .sorted()
+                        .toList());
         addWhatIf(frame, request, model);
         return "cluster/page";
     }
@@ -81,20 +92,23 @@ class ClusterPage {
         List<String> chosen = List.of(Objects.requireNonNullElse(request.getParameterValues("without"), new String[0]));
         String departure = request.getParameter("if");
         model.addAttribute("without", chosen);
-        if (departure != null && chosen.isEmpty()) {
+        String zone = request.getParameter("zone");
+        if (zone != null) {
+            addForecast("lose zone " + zone, ControlPath.of("what-if").with("lose-zone", zone), frame, model);
+        } else if (departure != null && chosen.isEmpty()) {
             model.addAttribute("noForecast", "Choose at least one node.");
         } else if (departure != null) {
             String verb = departure.equals("stop") ? "stop" : "lose";
-            model.addAttribute("departure", verb);
-            try {
-                model.addAttribute(
-                        "forecast",
-                        queries.get(ControlPath.of("what-if").with(verb, String.join(",", chosen)), WhatIf.class)
-                                .naming(frame::shows));
-            } catch (BrokerRefusedException refused) {
-                model.addAttribute(
-                        "noForecast", "No forecast: " + refused.error().reason());
-            }
+            addForecast(verb, ControlPath.of("what-if").with(verb, String.join(",", chosen)), frame, model);
+        }
+    }
+
+    private void addForecast(String departure, ControlPath path, PageFrame frame, Model model) {
+        model.addAttribute("departure", departure);
+        try {
+            model.addAttribute("forecast", queries.get(path, WhatIf.class).naming(frame::shows));
+        } catch (BrokerRefusedException refused) {
+            model.addAttribute("noForecast", "No forecast: " + refused.error().reason());
         }
     }
 
@@ -133,26 +147,46 @@ class ClusterPage {
     }
 
     private void rebalance(Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
+        boolean isLeadersOnly = fields.containsKey("leaders_only");
         if (!Confirmation.isConfirmed(fields)) {
-            beforeRebalancing(frame.cluster()).askUnlessConfirmed(fields);
+            beforeRebalancing(frame.cluster(), isLeadersOnly).askUnlessConfirmed(fields);
         }
-        commands.apply(ClusterMutations.rebalance(null));
-        flash.addFlashAttribute("done", "Rebalancing has started. The table below shows where the leaders are.");
+        commands.apply(ClusterMutations.rebalance(null, isLeadersOnly));
+        flash.addFlashAttribute(
+                "done", "Rebalancing has started. The table below shows where the replicas and leaders are.");
     }
 
-    private Confirmation beforeRebalancing(ClusterState cluster) {
-        List<LeaderMoves> plan = queries.list(ControlPath.of("rebalance", "queues"), LeaderMoves.class);
-        String leaders =
-                Formats.count(plan.stream().mapToLong(LeaderMoves::queues).sum(), "leader");
+    private Confirmation beforeRebalancing(ClusterState cluster, boolean isLeadersOnly) {
+        // A node of release 1.0.0 moves only leaders.
+        RebalancePlan plan = queries.find(ClusterMutations.rebalancePlan(null, isLeadersOnly), RebalancePlan.class)
+                .orElseGet(() -> new RebalancePlan(
+                        List.of(), queries.list(ControlPath.of("rebalance", "queues"), QueueMoves.class), List.of()));
+        String replicas = total(plan.replicas(), "replica");
+        String leaders = total(plan.leaders(), "leader");
+        List<String> consequences = new ArrayList<>();
+        consequences.add(
+                plan.replicas().isEmpty()
+                        ? "No data is copied."
+                        : replicas + " would be copied to another node, and removed only when the copy is in sync.");
+        consequences.add(leaders + " would move, each to a mirror in sync.");
+        consequences.addAll(plan.notes());
         return new Confirmation(
-                "Rebalance leaders?",
-                List.of(leaders + " would move, each to a mirror in sync. No data is copied."),
-                plan.stream()
-                        .map(moves -> cluster.shortName(moves.from()) + " → " + cluster.shortName(moves.to()) + ": "
-                                + Formats.count(moves.queues(), "leader"))
+                "Rebalance queues?",
+                consequences,
+                Stream.concat(lines(plan.replicas(), "replica", cluster), lines(plan.leaders(), "leader", cluster))
                         .toList(),
-                "Rebalance, move " + leaders,
+                "Rebalance, move " + (plan.replicas().isEmpty() ? "" : replicas + " and ") + leaders,
                 "/cluster");
+    }
+
+    private static String total(List<QueueMoves> moves, String what) {
+        return Formats.count(moves.stream().mapToLong(QueueMoves::queues).sum(), what);
+    }
+
+    private static Stream<String> lines(List<QueueMoves> moves, String what, ClusterState cluster) {
+        return moves.stream()
+                .map(each -> cluster.shortName(each.from()) + " → " + cluster.shortName(each.to()) + ": "
+                        + Formats.count(each.queues(), what));
     }
 
     private void rename(String name, RedirectAttributes flash) {

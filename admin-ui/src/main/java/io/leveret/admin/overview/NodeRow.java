@@ -6,6 +6,7 @@ import io.leveret.model.NodeRole;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A node in the list. */
@@ -15,6 +16,11 @@ public record NodeRow(NodeView node) {
 
     public String name() {
         return node.name();
+    }
+
+    /** Empty for none. */
+    public String zone() {
+        return Objects.requireNonNullElse(node.zone(), "");
     }
 
     public String up() {

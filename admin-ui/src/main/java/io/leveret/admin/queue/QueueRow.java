@@ -125,6 +125,8 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return switch (safety.reason()) {
             case NO_SPARE_NODE -> "no node to spare";
             case NO_SPARE_COPY -> "no replica to spare";
+            case ONE_ZONE -> "all copies in one zone";
+            case MAJORITY_IN_ZONE, QUORUM_IN_ZONE -> "no zone to spare";
             default -> safety.verdict().isOutage() ? Advice.of(safety) : withoutLeader();
         };
     }

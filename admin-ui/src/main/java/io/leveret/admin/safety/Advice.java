@@ -76,6 +76,13 @@ public final class Advice {
             case MIRROR_SILENT -> bringBack(cluster, "Wait until the cluster records the node as down.");
             case NOT_REPORTED -> "Finish the upgrade of the nodes.";
             case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
+            case ONE_ZONE ->
+                bringBack(
+                        cluster,
+                        "Synchronise a mirror in another zone. If there is none, add a node there, or change the policy.");
+            case MAJORITY_IN_ZONE ->
+                bringBack(cluster, "Spread the nodes evenly over three zones. The third may have only a witness.");
+            case QUORUM_IN_ZONE -> bringBack(cluster, "Synchronise or add mirrors in further zones.");
             case NO_POLICY ->
                 "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
             case NO_MIRROR -> "Ask for at least two replicas, on running nodes.";

@@ -7,8 +7,10 @@ import io.leveret.ctl.command.Call;
 import io.leveret.ctl.command.Texts;
 import io.leveret.model.view.UnreachablePorts;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
@@ -189,6 +191,9 @@ final class ClusterStatus {
                                 + ListenerLines.text("interface", listener))
                         .collect(lines()));
         section("Members", memberLines(members));
+        if (!zones().isEmpty()) {
+            section("Zones", zoneLines());
+        }
         if (unreachable != null && !unreachable.isEmpty()) {
             section(PORTS, portLines(unreachable));
         }
@@ -205,6 +210,25 @@ final class ClusterStatus {
         ObjectNode cores = Texts.NODES.objectNode();
         list(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
         return cores;
+    }
+
+    /** The nodes of each zone. */
+    private Map<String, List<String>> zones() {
+        return list(nodes, node -> node.hasNonNull("zone")).stream()
+                .collect(Collectors.groupingBy(
+                        node -> node.path("zone").asString(),
+                        TreeMap::new,
+                        Collectors.mapping(ClusterStatus::name, Collectors.toList())));
+    }
+
+    private String zoneLines() {
+        String without = list(nodes, node -> !node.hasNonNull("zone")).stream()
+                .map(ClusterStatus::name)
+                .collect(Collectors.joining(", "));
+        return zones().entrySet().stream()
+                        .map(zone -> "Zone: " + zone.getKey() + ", nodes: " + String.join(", ", zone.getValue()))
+                        .collect(lines())
+                + (without.isEmpty() ? "" : "\nWithout a zone: " + without);
     }
 
     private String runtime(JsonNode node) {
@@ -281,6 +305,9 @@ final class ClusterStatus {
                 Texts.of(running().stream().map(ClusterStatus::name).toList()));
         json.set("unreachable_ports", unreachable);
         json.set("versions", versions);
+        if (!zones().isEmpty()) {
+            json.set("zones", ControlClient.JSON.valueToTree(zones()));
+        }
         return json;
     }
 }

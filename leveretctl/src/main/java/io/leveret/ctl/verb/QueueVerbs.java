@@ -47,14 +47,17 @@ final class QueueVerbs {
                 Verb.of(
                                 "rebalance",
                                 Group.REPLICATION,
-                                "Rebalances queue leaders across the nodes",
+                                "Rebalances queue replicas and leaders across the nodes",
                                 QueueVerbs::rebalance)
                         .withArguments("[all]", 0, 1)
                         .withOptions(
                                 Option.value(
                                         "--by",
                                         "<number | load>",
-                                        "Balances the number of leaders (default) or their load"),
+                                        "Balances the number of queues (default) or their load"),
+                                Option.flag("--leaders-only", "Moves no replicas, so no data is copied"),
+                                Option.flag("--dry-run", "Lists the moves, and changes nothing"),
+                                Option.flag("--cancel", "Cancels a rebalance that is moving replicas"),
                                 Option.value(
                                         "--vhost-pattern",
                                         "<pattern>",
@@ -139,7 +142,11 @@ final class QueueVerbs {
 
     private static void rebalance(Call call) {
         call.client().get("/node");
-        call.say("Rebalancing the leaders of queues ...");
+        if (call.has("cancel")) {
+            RebalanceRequests.cancel(call);
+            return;
+        }
+        call.say(call.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
         if (!call.arguments().isEmpty() && !call.argument(0).equals("all")) {
             call.say("The type '" + call.argument(0) + "' has no effect: select queues with --queue-pattern");
         }
@@ -147,7 +154,14 @@ final class QueueVerbs {
                 .filter(call::has)
                 .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
                 .collect(Collectors.joining("&"));
-        QueueWaits.rebalance(call, query);
+        if (call.has("leaders-only")) {
+            query += (query.isEmpty() ? "" : "&") + "leaders-only=true";
+        }
+        if (call.has("dry-run")) {
+            RebalanceRequests.preview(call, query);
+        } else {
+            QueueWaits.rebalance(call, query);
+        }
     }
 
     private static void delete(Call call) {

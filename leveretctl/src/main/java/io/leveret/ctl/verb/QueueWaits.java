@@ -65,7 +65,7 @@ final class QueueWaits {
                 + (replica.has("reason") ? " (" + replica.path("reason").asString() + ")" : "");
     }
 
-    /** Begins a rebalance, and waits until its leaders have moved. */
+    /** Begins a rebalance, and waits until its replicas and leaders have moved. */
     static void rebalance(Call call, String query) {
         ControlClient.accepted(
                 call.client().ask("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
@@ -80,13 +80,18 @@ final class QueueWaits {
                 return;
             }
             JsonNode progress = ControlClient.accepted(answer).body();
-            String moved = "Moved " + progress.path("moved") + " of " + progress.path("planned") + " queue leaders";
+            int replicas = progress.path("replicas_planned").asInt(0);
+            String moved = "Moved "
+                    + (replicas == 0 ? "" : progress.path("replicas_moved") + " of " + replicas + " replicas and ")
+                    + progress.path("moved") + " of " + progress.path("planned") + " queue leaders";
             if (progress.path("ended").asBoolean()) {
-                if (progress.path("moved").asInt() < progress.path("planned").asInt()) {
+                progress.path("notes").forEach(note -> call.say(note.asString("")));
+                if (progress.path("moved").asInt() < progress.path("planned").asInt()
+                        || progress.path("replicas_moved").asInt(0) < replicas) {
                     throw CtlFailure.error(
                             CtlFailure.UNAVAILABLE, moved + ". Check that the mirrors are in sync, and run this again");
                 }
-                call.say(progress.path("planned").asInt() == 0 ? "No leader needs to move" : moved);
+                call.say(progress.path("planned").asInt() + replicas == 0 ? "No leader needs to move" : moved);
                 return;
             }
             report(call, begun, moved);

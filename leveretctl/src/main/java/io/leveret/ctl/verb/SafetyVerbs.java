@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** The command what_if, and the incomplete queues of cluster_status. */
@@ -29,23 +30,25 @@ final class SafetyVerbs {
                         Group.CLUSTER,
                         "Predicts what the loss or stop of nodes would do to the queues; exits with 1 if that is unsafe",
                         SafetyVerbs::whatIf)
-                .withArguments("<node> [<node> ...]", 1, Integer.MAX_VALUE)
+                .withArguments("<node or zone> [<node or zone> ...]", 1, Integer.MAX_VALUE)
                 .withOptions(
                         Option.flag("--lose", "The nodes crash, or are partitioned"),
+                        Option.flag("--lose-zone", "The arguments are zones, whose nodes all crash or are partitioned"),
                         Option.flag("--stop", "The nodes shut down gracefully")));
     }
 
     private static void whatIf(Call call) {
-        if (call.has("lose") == call.has("stop")) {
-            throw UsageFailure.badArgument("give either --lose or --stop");
+        List<String> departures =
+                Stream.of("lose", "lose-zone", "stop").filter(call::has).toList();
+        if (departures.size() != 1) {
+            throw UsageFailure.badArgument("give one of --lose, --lose-zone and --stop");
         }
-        String query =
-                (call.has("lose") ? "lose=" : "stop=") + PercentEncoding.encode(String.join(",", call.arguments()));
+        String query = departures.get(0) + "=" + PercentEncoding.encode(String.join(",", call.arguments()));
         ControlClient.Answer answer = call.client().ask("GET", "/what-if?" + query, null);
         JsonNode forecast = answer.found(
                 CtlFailure.error(CtlFailure.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
         call.tell(text(forecast), forecast);
-        String action = (call.has("lose") ? "lose " : "stop ") + joined(forecast.path("nodes"));
+        String action = (call.has("stop") ? "stop " : "lose ") + joined(forecast.path("nodes"));
         if (!forecast.path("safe").asBoolean(false)) {
             throw new CtlFailure(UNSAFE, "It is not safe to " + action + ".");
         }

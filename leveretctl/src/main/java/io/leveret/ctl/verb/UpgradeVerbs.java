@@ -54,7 +54,7 @@ final class UpgradeVerbs {
                 Verb.of(
                         "post_upgrade",
                         Group.UPGRADE,
-                        "Rebalances queue leaders across the nodes",
+                        "Rebalances queue replicas and leaders across the nodes",
                         UpgradeVerbs::rebalance));
     }
 

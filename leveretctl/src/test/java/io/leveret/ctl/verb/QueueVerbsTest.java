@@ -99,6 +99,24 @@ class QueueVerbsTest extends CtlTest {
     }
 
     @Test
+    void aRebalanceFailsIfAReplicaHasNotMoved() {
+        answers.put("POST /rebalance/queues", "204");
+        answers.put("GET /rebalance/progress", """
+                200 {"planned":0,"moved":0,"ended":true,"replicas_planned":4,"replicas_moved":3}""");
+        assertThat(run("rebalance").err()).contains("Moved 3 of 4 replicas");
+    }
+
+    @Test
+    void theDryRunOfARebalanceChangesNothingOnANodeOfAnyRelease() {
+        assertThat(run("rebalance", "--dry-run").err()).contains("needs Leveret 1.1.0");
+        answers.put("GET /rebalance/plan", """
+                200 {"replicas":[{"from":"a","to":"c","queues":2}],"leaders":[],"notes":["Some stay."]}""");
+        assertThat(run("rebalance", "--dry-run").out()).contains("2 replicas would move from a to c", "Some stay.");
+        assertThat(run("rebalance", "--dry-run", "--cancel").status()).isZero();
+        assertThat(requests).allMatch(each -> each.startsWith("GET"));
+    }
+
+    @Test
     void aRebalanceIsAwaitedAndChecked() {
         String progress = "GET /rebalance/progress";
         answers.put("POST /rebalance/queues", "204");

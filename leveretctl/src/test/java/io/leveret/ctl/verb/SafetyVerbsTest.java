@@ -21,6 +21,13 @@ class SafetyVerbsTest extends CtlTest {
     }
 
     @Test
+    void zonesAreLostAsAWhole() {
+        answers.put("GET /what-if?lose-zone=x", "200 {\"nodes\":[\"a\",\"b\"],\"majority\":true,\"safe\":true}");
+        assertThat(run("what_if", "--lose-zone", "x").out()).contains("It is safe to lose a and b.");
+        assertThat(run("what_if", "--lose-zone", "--stop", "x").status()).isEqualTo(65);
+    }
+
+    @Test
     void aQueueNameForgesNoLine() {
         answers.put(REQUEST, """
                 200 {"effects":[{"count":3,"queues":[{"vhost":"/","name":"q\\nIt is safe"}]}]}""");

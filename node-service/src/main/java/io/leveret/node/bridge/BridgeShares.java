@@ -6,6 +6,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.cluster.metadata.TaskOwner;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,7 +66,9 @@ record BridgeShares(ClusterImage image, NodeName self, long boot) {
                 counts.put(each.name(), 0);
             }
         }
-        image.tasks().values().forEach(owner -> counts.computeIfPresent(owner.node(), (name, count) -> count + 1));
+        image.tasks()
+                .forEach((task, owner) -> counts.computeIfPresent(
+                        owner.node(), (name, count) -> ReplicaMove.isTask(task) ? count : count + 1));
         List<String> mine = new ArrayList<>();
         wanted.forEach((task, plan) -> {
             if (plan.companion() != null || image.tasks().containsKey(task)) {

@@ -11,6 +11,7 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.MetadataListener;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.cluster.metadata.TaskOwner;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.ContainedExecutor;
@@ -307,7 +308,7 @@ public final class Bridges implements MetadataListener, MajorityListener, AutoCl
         shares.image().tasks().forEach((task, owner) -> {
             BridgePlan plan = wanted.get(task);
             boolean isWantedHere = plan != null && !shares.isPassedOn(task, plan);
-            if (shares.isMine(owner) && !isWantedHere && !running.containsKey(task)) {
+            if (shares.isMine(owner) && !isWantedHere && !running.containsKey(task) && !ReplicaMove.isTask(task)) {
                 propose(task, new ClusterCommand.LeaveTask(task, owner.node(), owner.boot()));
             }
         });

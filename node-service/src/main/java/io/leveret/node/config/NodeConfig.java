@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * and in containers. {@code docs/reference/configuration.md} describes each.
  *
  * @param members the nodes that a new node looks for, including itself
+ * @param zone the failure domain of this node; null for none
  * @param isSafeMode the node only holds the metadata, so that an operator can remove a definition
  * @param isSecretChanged the data may be of another secret
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeConfig(
         NodeName nodeName,
         NodeRole role,
+        @Nullable String zone,
         boolean isSafeMode,
         Path data,
         String secret,
@@ -94,6 +96,7 @@ public record NodeConfig(
         return new NodeConfig(
                 name,
                 role(settings),
+                zone(settings),
                 settings.flag("LEVERET_SAFE_MODE"),
                 Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
@@ -138,6 +141,16 @@ public record NodeConfig(
             throw new ConfigException("LEVERET_STANDBY: a witness has no queues that a standby could take over");
         }
         return role.equals("witness") ? NodeRole.WITNESS : NodeRole.BROKER;
+    }
+
+    /** Any value of a Kubernetes label is valid. */
+    private static @Nullable String zone(EnvironmentSettings settings) {
+        String zone = settings.text("LEVERET_ZONE", "");
+        if (!zone.matches("[A-Za-z0-9._-]{0,63}")) {
+            throw new ConfigException("LEVERET_ZONE: "
+                    + Values.invalid("zone", zone, "up to 63 letters, digits, dots, hyphens and underscores"));
+        }
+        return zone.isEmpty() ? null : zone;
     }
 
     private static @Nullable StandbySettings standby(

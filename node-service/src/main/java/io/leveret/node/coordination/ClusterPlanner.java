@@ -2,7 +2,7 @@ package io.leveret.node.coordination;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.placement.PlacementController;
@@ -31,9 +31,11 @@ public final class ClusterPlanner implements ControlScope.Planner {
     }
 
     @Override
-    public CompletionStage<?> rebalance(ToLongFunction<QueueName> weights) {
+    public CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
         PlacementController running = controller;
-        return (running == null ? CompletableFuture.completedFuture(Rebalancing.NONE) : running.rebalance(weights))
+        return (running == null
+                        ? CompletableFuture.completedFuture(Rebalancing.none())
+                        : running.rebalance(weights, movesReplicas))
                 .thenAccept(begun -> rebalancing = begun);
     }
 
@@ -44,8 +46,14 @@ public final class ClusterPlanner implements ControlScope.Planner {
     }
 
     @Override
-    public List<LeaderMoves> rebalancePlan(ClusterImage image) {
-        return forecast.rebalance(image);
+    public RebalancePlan rebalancePlan(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas) {
+        return forecast.rebalance(image, weights, movesReplicas);
+    }
+
+    @Override
+    public CompletionStage<Integer> cancelRebalance() {
+        PlacementController running = controller;
+        return running == null ? CompletableFuture.completedFuture(0) : running.cancelRebalance();
     }
 
     @Override

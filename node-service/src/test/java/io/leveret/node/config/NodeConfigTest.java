@@ -50,6 +50,18 @@ class NodeConfigTest {
     }
 
     @Test
+    void aZoneIsOptionalAndHasNoSeparator() {
+        assertThat(NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_ZONE", ""))
+                        .zone())
+                .isNull();
+        assertThat(NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_ZONE", "eu-west-1a"))
+                        .zone())
+                .isEqualTo("eu-west-1a");
+        assertThatThrownBy(() -> NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_ZONE", "a,b")))
+                .hasMessageContaining("LEVERET_ZONE");
+    }
+
+    @Test
     void theConsumerTimeoutReachesTheAmqpServer() throws IOException {
         NodeConfig config =
                 NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_CONSUMER_TIMEOUT_SECONDS", "20"));

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.NodeName;
 import io.leveret.model.control.WhatIf.Effect;
 import io.leveret.model.definition.HaMode;
+import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.SafetyView;
 import io.leveret.model.view.Verdict;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -24,6 +27,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -48,6 +52,9 @@ class ForecastSimulationTest {
                     .containsKeys(
                             "policy: stays unsynchronised",
                             "policy: in sync",
+                            "policy: gains a zone",
+                            "zone: survived",
+                            "zone: warned, and harmed",
                             "drain: moves",
                             "drain: stays",
                             "INCOMPLETE: messages are missing",
@@ -61,16 +68,21 @@ class ForecastSimulationTest {
     private static final class Round {
         private final SimulatedCluster cluster;
         private final SimulatedPolicies policies;
+        private final Random zoneRandom;
         private final List<String> outcomes = new ArrayList<>();
 
         Round(long seed) {
             cluster =
                     new SimulatedCluster(seed, new Seams(List.of()), SEEDS.isTraced(), SimulatedCluster.Role.FORECAST);
             policies = new SimulatedPolicies(cluster);
+            zoneRandom = new Random(seed * 0x9E3779B97F4A7C15L + 47);
         }
 
         List<String> run() {
             cluster.build();
+            if (zoneRandom.nextBoolean()) {
+                announceZones();
+            }
             policies.apply(policies.random());
             for (int step = cluster.random.nextInt(1_000); step > 0; step--) {
                 cluster.faultyStep();
@@ -86,6 +98,23 @@ class ForecastSimulationTest {
                 takeNodesAway();
             }
             return outcomes;
+        }
+
+        private void announceZones() {
+            int zones = 2 + zoneRandom.nextInt(2);
+            for (SimulatedNode each : cluster.nodes) {
+                cluster.apply(new ClusterCommand.Define(new DefinitionChange.SetRelease(
+                        each.name.value(),
+                        new InternalState.Release("1", 1, List.of(), "z" + zoneRandom.nextInt(zones)))));
+            }
+        }
+
+        private long zonesOf(List<NodeName> nodes) {
+            return nodes.stream()
+                    .filter(image()::isLive)
+                    .map(image()::zone)
+                    .distinct()
+                    .count();
         }
 
         private ClusterImage image() {
@@ -115,6 +144,7 @@ class ForecastSimulationTest {
             ClusterImage next = image().apply(image().index() + 1, change).image();
             Set<MessageId> backlog = backlog();
             boolean wasNacking = isNacking();
+            long zonesBefore = zonesOf(queue().nodes());
             PolicyForecast preview =
                     PolicyForecast.of(new Safety(image()).of(queue()), new Safety(next).of(queue()), backlog.isEmpty());
 
@@ -134,6 +164,12 @@ class ForecastSimulationTest {
                 assertThat(queue().leader()).isEqualTo(preview.target().get(0));
             }
             assertReaches(queue().nodes(), preview.target());
+            if (!preview.staysUnsynchronised() && queue().nodes().stream().allMatch(image()::isLive)) {
+                assertThat(queue().nodes()).as("no surplus replica stays").hasSameSizeAs(preview.target());
+            }
+            if (zonesOf(queue().nodes()) > zonesBefore) {
+                outcomes.add("policy: gains a zone");
+            }
             outcomes.add(
                     !preview.staysUnsynchronised()
                             ? "policy: in sync"
@@ -145,6 +181,7 @@ class ForecastSimulationTest {
         /** With {@code exactly}, the mirror that is synchronised first stays, whichever it is. */
         private void assertReaches(List<NodeName> nodes, List<NodeName> target) {
             assertThat(nodes).hasSizeGreaterThanOrEqualTo(target.size());
+            assertThat(zonesOf(nodes)).as("zones").isGreaterThanOrEqualTo(zonesOf(target));
             if (policies.policy() == null || policies.policy().mode() != HaMode.EXACTLY) {
                 assertThat(nodes).containsAll(target);
             }
@@ -163,8 +200,12 @@ class ForecastSimulationTest {
             QueuePlacement before = queue();
             QueueCondition condition = new Safety(image()).of(before);
             Set<MessageId> backlog = backlog();
+            String zone = zoneRandom.nextBoolean() ? image().zone(before.leader()) : null;
             List<SimulatedNode> going = new ArrayList<>(cluster.nodes.stream()
-                    .filter(each -> each.isAlive && cluster.random.nextInt(4) < (before.isLedBy(each.name) ? 3 : 1))
+                    .filter(each -> each.isAlive
+                            && (zone == null
+                                    ? cluster.random.nextInt(4) < (before.isLedBy(each.name) ? 3 : 1)
+                                    : zone.equals(image().zone(each.name))))
                     .toList());
             List<NodeName> names = going.stream().map(each -> each.name).toList();
             Departure departure = cluster.random.nextInt(3) == 0 ? Departure.STOP : Departure.LOSS;
@@ -193,11 +234,23 @@ class ForecastSimulationTest {
             if (names.size() == 1 && verdict.knownReason().verdict() == Verdict.SAFE) {
                 assertThat(happened).as("the verdict was safe").isEqualTo(Effect.NONE);
             }
+            if (zone != null && departure == Departure.LOSS) {
+                compareZoneVerdict(verdict.knownReason(), happened);
+            }
             if (happened.compareTo(Effect.STOPS) <= 0 && before.replicas().size() > 1) {
                 assertThat(isCritical).as("the health check").isTrue();
             }
             outcomes.add(predicted + ": "
                     + (!isLed ? "no leader" : happened == Effect.INCOMPLETE ? "messages are missing" : "all messages"));
+        }
+
+        private void compareZoneVerdict(SafetyReason reason, Effect happened) {
+            if (reason == SafetyReason.MIRRORED) {
+                assertThat(happened).as("the verdict was safe").isEqualTo(Effect.NONE);
+            } else if (reason == SafetyReason.MAJORITY_IN_ZONE || reason == SafetyReason.QUORUM_IN_ZONE) {
+                assertThat(happened).as("another zone had a copy").isIn(Effect.NONE, Effect.NACKS);
+            }
+            outcomes.add(happened.isHarmful() ? "zone: warned, and harmed" : "zone: survived");
         }
 
         /** {@code NONE} if the queue goes on with all messages, whoever leads it. */

@@ -77,11 +77,24 @@ final class SimulatedPolicies {
             ClusterCommand next = nextStep();
             if (next != null) {
                 cluster.apply(next);
-            } else if (isAtRest()) {
+            } else if (!requestSync() && isAtRest()) {
                 return;
             }
         }
         throw cluster.noRest();
+    }
+
+    /** Does what {@code PlacementSync} does. @return whether the placement waits for a synchronisation */
+    private boolean requestSync() {
+        ClusterImage image = cluster.metadata.newest();
+        QueuePlacement queue = image.placement(SimulatedCluster.QUEUE);
+        if (queue == null || !MirrorPlacement.needsSync(new PlannedLoads(image), queue, policy())) {
+            return false;
+        }
+        cluster.nodes.stream()
+                .filter(each -> each.replica != null && each.replica.leader != null)
+                .forEach(each -> each.inBatch(() -> each.replica.leader.synchronise()));
+        return true;
     }
 
     /** Over a slow link, a node may still be coming up, or a mirror be on its way into the in-sync set. */

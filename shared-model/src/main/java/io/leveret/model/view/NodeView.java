@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param type always {@code disc}
  * @param partitions running nodes that this node cannot reach
  * @param role Leveret's addition: null if it is not known
+ * @param zone Leveret's addition: null if it has none
  * @param version Leveret's addition: its version
  * @param isRaftLeader Leveret's addition: whether it is the Raft leader of the metadata
  * @param isPaused Leveret's addition: whether it is paused, because it has no majority
@@ -32,6 +33,7 @@ public record NodeView(
         List<String> partitions,
         @JsonUnwrapped @Nullable NodeFigures figures,
         @Nullable NodeRole role,
+        @Nullable String zone,
         @Nullable String version,
         @JsonProperty("raft_leader") boolean isRaftLeader,
         @JsonProperty("paused") boolean isPaused,

@@ -23,6 +23,12 @@ public enum SafetyReason {
     MIRROR_SILENT(Verdict.AT_RISK),
     NO_SPARE_NODE(Verdict.AT_RISK),
     NO_SPARE_COPY(Verdict.AT_RISK),
+    /** All replicas that are in sync share a zone. */
+    ONE_ZONE(Verdict.AT_RISK),
+    /** Without one of the zones, the running nodes would be no majority. */
+    MAJORITY_IN_ZONE(Verdict.AT_RISK),
+    /** Without one of the zones, the queue would have too few replicas in sync for a publish. */
+    QUORUM_IN_ZONE(Verdict.AT_RISK),
     NO_POLICY(Verdict.ONE_COPY),
     NO_MIRROR(Verdict.ONE_COPY),
     ONE_NODE(Verdict.ONE_COPY),

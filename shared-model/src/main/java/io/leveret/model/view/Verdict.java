@@ -12,7 +12,7 @@ public enum Verdict {
     BLOCKED,
     /** The queue works, but older messages may be only on an absent node. */
     INCOMPLETE,
-    /** The queue has mirrors, but the loss of a node costs messages or makes it unavailable. */
+    /** The queue has mirrors, but the loss of a node or a zone costs messages or makes it unavailable. */
     AT_RISK,
     /** The queue has no mirror. */
     ONE_COPY,
@@ -20,7 +20,7 @@ public enum Verdict {
     UNKNOWN,
     /** The queue ends with its client anyway, so it needs no mirror. */
     TEMPORARY,
-    /** The queue survives the loss of any one node without losing a message. */
+    /** The queue survives the loss of any one node or zone without losing a message. */
     SAFE;
 
     /** Whether clients suffer now, and not only after a further loss. */

@@ -57,6 +57,8 @@ public final class Cluster extends BrokerCluster {
 
     private boolean hasAdmin = true;
 
+    private List<String> zones = List.of();
+
     private record Ports(int amqp, int link, int hazelcast, int raft, int control, int tls, int metrics) {}
 
     /** The exit code and the output of a command. */
@@ -149,6 +151,18 @@ public final class Cluster extends BrokerCluster {
         Cluster cluster = new Cluster(name, count, settings, null);
         cluster.hasAdmin = false;
         return started(cluster);
+    }
+
+    /** As {@link #start}, with a node for each entry of the list. */
+    public static Cluster startInZones(String name, List<String> zones) throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(name, zones.size(), Map.of(), null);
+        cluster.useZones(zones);
+        return started(cluster);
+    }
+
+    /** Nodes that start from now on are in these zones, by their number. */
+    public void useZones(List<String> ofNodes) {
+        zones = ofNodes;
     }
 
     /** As {@link #start}, with ports for further nodes. These join when they are launched. */
@@ -293,6 +307,9 @@ public final class Cluster extends BrokerCluster {
         environment.put(FIRST_NAME, nodeName(node));
         environment.put("LEVERET_DATA", data(node).toString());
         environment.putAll(discovery);
+        if (!zones.isEmpty()) {
+            environment.put("LEVERET_ZONE", zones.get(node - 1));
+        }
         environment.put(FIRST_AMQP_PORT, String.valueOf(own.amqp()));
         environment.put("LEVERET_METRICS_PORT", String.valueOf(own.metrics()));
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {

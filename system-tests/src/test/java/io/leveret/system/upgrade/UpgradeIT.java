@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 class UpgradeIT {
     private static final Path PRESENT = BrokerCluster.HOME;
     private static final int NODES = 3;
+    private static final List<String> ZONES = List.of("a", "b", "c");
     private static final int KEPT_MESSAGES = 100;
     private static final List<String> BUSY = List.of("all.1", "all.2", "all.3");
 
@@ -44,6 +45,7 @@ class UpgradeIT {
         formerVersion = release.version();
         former = release.build();
         cluster = Cluster.startFrom(former, "upgrade", NODES);
+        cluster.useZones(ZONES);
         cluster.policy("all", "^all", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         for (int node = 1; node <= NODES; node++) {
             try (Connection connection = cluster.connect(node)) {
@@ -62,7 +64,7 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(List.of("early_failover", "replication_history", "standby_verify"));
+        goForthAndBackUnderLoad(List.of("early_failover", "replica_placement", "replication_history", "standby_verify"));
     }
 
     @Test
@@ -74,6 +76,7 @@ class UpgradeIT {
                 "early_failover",
                 "internal_queues",
                 "passive_clusters",
+                "replica_placement",
                 "replication_history",
                 "standby_verify"));
     }
@@ -107,6 +110,8 @@ class UpgradeIT {
             startAs(PRESENT, 3);
             await().untilAsserted(
                             () -> assertThat(flags(PRESENT, 2, "disabled")).isEmpty());
+            await().untilAsserted(() ->
+                    assertThat(ctl(PRESENT, 2, "cluster_status")).contains("Zone: a", "Zone: b", "Zone: c"));
 
             load.stopPublishing();
             await().until(load::isAnswered);
@@ -184,7 +189,7 @@ class UpgradeIT {
     private void expectMixed(List<String> formerFlags, List<String> newFlags) throws Exception {
         String status = ctl(PRESENT, 1, "cluster_status");
         System.out.println(status);
-        assertThat(status).contains("raft: leader", "version: " + formerVersion);
+        assertThat(status).contains("raft: leader", "version: " + formerVersion).doesNotContain("Zone: ");
         assertThat(flags(PRESENT, 1, "enabled")).containsAll(formerFlags);
         assertThat(flags(PRESENT, 1, "disabled")).containsExactlyInAnyOrderElementsOf(newFlags);
         for (String flag : newFlags) {

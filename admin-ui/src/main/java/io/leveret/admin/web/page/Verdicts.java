@@ -52,6 +52,9 @@ public final class Verdicts {
             case NOT_REPORTED -> "no verdict, because the node that responded runs an earlier release";
             case NO_SPARE_NODE -> "a mirror in sync, but the loss of one more node would pause the cluster";
             case NO_SPARE_COPY -> "a mirror in sync, but with one replica less publishes would be nacked";
+            case ONE_ZONE -> "all synchronised copies in one zone";
+            case MAJORITY_IN_ZONE -> "a mirror in sync, but the loss of one zone would pause the cluster";
+            case QUORUM_IN_ZONE -> "a mirror in sync, but after the loss of one zone publishes would be nacked";
             case NO_POLICY -> "no mirroring policy";
             case NO_MIRROR -> "settings for mirroring that give no mirror";
             case ONE_NODE -> "no second node for a mirror";

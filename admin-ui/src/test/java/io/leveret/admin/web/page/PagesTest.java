@@ -142,7 +142,7 @@ class PagesTest extends WithoutBrowserTest {
                 "/channels/c1%20%281%29; Channel of guest in /",
                 "/exchanges/%2F/amq.topic; orders.#",
                 "/nodes/rabbit1@localhost; Garbage collections",
-                "/cluster; Rebalance leaders",
+                "/cluster; Rebalance queues",
                 "/limits; max-channels",
                 "/api/index.html; /api/queues/{vhost}/{name}"
             })

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
-import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.QueueMoves;
+import io.leveret.model.control.RebalancePlan;
+import io.leveret.model.control.WhatIf;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +24,11 @@ class QuestionsTest extends WithoutBrowserTest {
     @BeforeEach
     void logInAsAdministrator() throws Exception {
         logIn("guest", "pw");
+    }
+
+    @AfterEach
+    void restoreTheAnswers() {
+        NODE.off("GET /rebalance/plan");
     }
 
     @ParameterizedTest
@@ -57,10 +65,29 @@ class QuestionsTest extends WithoutBrowserTest {
     }
 
     @Test
+    void aRebalanceSaysWhatItWouldCopy() throws Exception {
+        NODE.shows(
+                "/rebalance/plan",
+                new RebalancePlan(
+                        List.of(new QueueMoves(Samples.N1, Samples.N3, 2)), List.of(), List.of("Some stay.")));
+        assertThat(click("/cluster?do=rebalance").body())
+                .contains("rabbit1 → rabbit3: 2 replicas", "Some stay.", "Rebalance, move 2 replicas and 0 leaders");
+    }
+
+    @Test
+    void theClusterPageAsksWhatTheLossOfAZoneWouldDo() throws Exception {
+        NODE.shows("/nodes", List.of(Samples.inZone(Samples.N1, "east"), Samples.node(Samples.N2, true)));
+        NODE.shows("/what-if?lose-zone=east", new WhatIf(List.of(Samples.N1), false, false, List.of()));
+        assertThat(get("/cluster?zone=east").body())
+                .contains("data-label=\"Zone\">east<", "What if zone east is lost?", "Not safe to lose zone east");
+        assertThat(get("/").body()).contains("zone east");
+    }
+
+    @Test
     void aRebalanceShowsItsPlanFirst() throws Exception {
         NODE.shows(
                 "/rebalance/queues",
-                List.of(new LeaderMoves(Samples.N1, Samples.N2, 3), new LeaderMoves(Samples.N1, Samples.N3, 1)));
+                List.of(new QueueMoves(Samples.N1, Samples.N2, 3), new QueueMoves(Samples.N1, Samples.N3, 1)));
         assertThat(click("/cluster?do=rebalance").body())
                 .contains("rabbit1 → rabbit2: 3 leaders", "Rebalance, move 4 leaders");
         assertThat(NODE.changes()).isEmpty();

@@ -36,6 +36,7 @@ final class InternalCodec {
     private static final String VERSION = "version";
     private static final String BOOT = "boot";
     private static final String FEATURES = "features";
+    private static final String ZONE = "zone";
     private static final String SOURCE = "source";
     private static final String BROKERS = "brokers";
     private static final String IS_BACK = "back";
@@ -86,11 +87,17 @@ final class InternalCodec {
 
     static Global stored(SetRelease change) {
         Release release = change.release();
-        return new Global(
-                ReservedNames.RELEASE_PREFIX + change.node(),
-                release == null
-                        ? null
-                        : Map.of(VERSION, release.version(), BOOT, release.boot(), FEATURES, release.features()));
+        String name = ReservedNames.RELEASE_PREFIX + change.node();
+        if (release == null) {
+            return new Global(name, null);
+        }
+        Map<String, Object> value =
+                new HashMap<>(Map.of(VERSION, release.version(), BOOT, release.boot(), FEATURES, release.features()));
+        String zone = release.zone();
+        if (zone != null) {
+            value.put(ZONE, zone);
+        }
+        return new Global(name, value);
     }
 
     static Global stored(SetMigration change) {
@@ -236,7 +243,8 @@ final class InternalCodec {
         return new Release(
                 String.valueOf(value.get(VERSION)),
                 value.get(BOOT) instanceof Number boot ? boot.longValue() : -1,
-                texts(value, FEATURES));
+                texts(value, FEATURES),
+                value.get(ZONE) instanceof String zone ? zone : null);
     }
 
     private static Migration migration(Map<?, ?> value) {

@@ -25,8 +25,12 @@ public record InternalState(
     static final InternalState EMPTY =
             new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
-    /** The release that a node runs in one boot, and the feature flags that it knows. */
-    public record Release(String version, long boot, List<String> features) {}
+    /** The release that a node runs in one boot, the feature flags that it knows, and its zone, if it has one. */
+    public record Release(
+            String version,
+            long boot,
+            List<String> features,
+            @Nullable String zone) {}
 
     InternalState withFlag(String flag, boolean isOn) {
         return new InternalState(

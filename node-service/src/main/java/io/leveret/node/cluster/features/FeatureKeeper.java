@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,16 +30,19 @@ public final class FeatureKeeper implements AutoCloseable {
     private final MetadataStore store;
     private final FeatureFile file;
     private final String version;
+    private final @Nullable String zone;
     private final CompletableFuture<Boolean> announced = new CompletableFuture<>();
     private final Worker worker;
     private CompletableFuture<?> proposed = CompletableFuture.completedFuture(true);
     private List<String> stored = List.of();
 
     /** @param store has not started yet */
-    public FeatureKeeper(MetadataStore store, FeatureFile file, String version, FaultHandler faults) {
+    public FeatureKeeper(
+            MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faults) {
         this.store = store;
         this.file = file;
         this.version = version;
+        this.zone = zone;
         worker = Worker.start("features", this::step, faults);
         MetadataListener changes = (delta, image) -> {
             if (delta.isReload()
@@ -55,7 +59,7 @@ public final class FeatureKeeper implements AutoCloseable {
         store.addListener(changes);
     }
 
-    /** Completes when the cluster knows the features of this process, which is soon after its NodeUp. */
+    /** Completes when the cluster knows the features and the zone of this process, which is soon after its NodeUp. */
     public CompletionStage<?> announced() {
         return announced;
     }
@@ -63,10 +67,10 @@ public final class FeatureKeeper implements AutoCloseable {
     private long step() {
         FeatureFlags flags = new FeatureFlags(store.cluster());
         ClusterNode own = flags.image().node(store.localNode());
-        if (own != null && own.boot() == store.boot() && flags.version(own.name()) != null) {
+        if (own != null && own.boot() == store.boot() && flags.isAnnounced(own.name(), zone)) {
             announced.complete(true);
         }
-        List<DefinitionChange> due = flags.due(store.localNode(), store.boot(), version);
+        List<DefinitionChange> due = flags.due(store.localNode(), store.boot(), version, zone);
         if (!due.isEmpty() && proposed.isDone()) {
             proposed = CompletableFuture.allOf(due.stream()
                     .map(each -> store.propose(new ClusterCommand.Define(each)).toCompletableFuture())

@@ -6,12 +6,15 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.Outcome.RefusalKind;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +126,24 @@ public final class ClusterImage {
     public boolean isDraining(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isDraining();
+    }
+
+    /** The zone that the node announced last, also if it is down; null for none. */
+    public @Nullable String zone(NodeName name) {
+        InternalState.Release release = definitions.internal().releases().get(name.value());
+        return release == null ? null : release.zone();
+    }
+
+    /** The nodes of each zone, by name. A node without a zone is in none. */
+    public SortedMap<String, List<NodeName>> zones() {
+        SortedMap<String, List<NodeName>> zones = new TreeMap<>();
+        for (NodeName node : nodes.keySet()) {
+            String zone = zone(node);
+            if (zone != null) {
+                zones.computeIfAbsent(zone, first -> new ArrayList<>()).add(node);
+            }
+        }
+        return zones;
     }
 
     /** How many nodes are no witnesses, whether they run or not. */

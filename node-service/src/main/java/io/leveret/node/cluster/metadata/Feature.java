@@ -32,8 +32,12 @@ public enum Feature {
 
     /** An older node drops the history of a replicated vhost. */
     REPLICATION_HISTORY("Let each passive cluster mark the history that it copies"),
+
     /** An older node cannot apply {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
-    EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down");
+    EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down"),
+
+    /** An older node drops the zones of nodes, and takes a {@link ReplicaMove} for a bridge. */
+    REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance");
 
     private final String description;
 

@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.InternalState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +48,14 @@ public record FeatureFlags(ClusterImage image) {
     }
 
     /** What this process should propose now; nothing unless it is the recorded boot of its node. */
-    public List<DefinitionChange> due(NodeName self, long boot, String version) {
+    public List<DefinitionChange> due(NodeName self, long boot, String version, @Nullable String zone) {
         ClusterNode own = image.node(self);
         if (own == null || own.boot() != boot) {
             return List.of();
         }
-        if (announced(self).isEmpty()) {
+        if (!isAnnounced(self, zone)) {
             return List.of(new DefinitionChange.SetRelease(
-                    self.value(), new InternalState.Release(version, boot, Feature.flags())));
+                    self.value(), new InternalState.Release(version, boot, Feature.flags(), storable(zone))));
         }
         List<DefinitionChange> changes = new ArrayList<>();
         for (Feature each : Feature.values()) {
@@ -68,6 +69,17 @@ public record FeatureFlags(ClusterImage image) {
             }
         }
         return changes;
+    }
+
+    /** Whether the node's recorded boot has announced all that it may. */
+    public boolean isAnnounced(NodeName node, @Nullable String zone) {
+        return announced(node)
+                .filter(release -> Objects.equals(release.zone(), storable(zone)))
+                .isPresent();
+    }
+
+    private @Nullable String storable(@Nullable String zone) {
+        return isEnabled(Feature.REPLICA_PLACEMENT) ? zone : null;
     }
 
     private Optional<InternalState.Release> announced(NodeName name) {

@@ -69,11 +69,7 @@ public final class DeclarationPlacement implements ReplicaChoice {
         }
         Stream<NodeName> mirrors = switch (mirroring.mode()) {
             case ALL -> loads.holders().stream();
-            case EXACTLY ->
-                loads.holders().stream()
-                        .filter(each -> !each.equals(leader))
-                        .sorted(loads.byReplicas())
-                        .limit(mirroring.count() - 1L);
+            case EXACTLY -> ZoneSpread.choose(loads, List.of(leader), List.of(), mirroring.count() - 1).stream();
             case NODES -> listed.stream();
         };
         Set<NodeName> nodes = new LinkedHashSet<>();

@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.metadata.ReplicaMove;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>no mirroring: the leader where it is, no mirrors;
  *   <li>{@code all}: every live node; the replica of a node that is down stays, and catches up when the node returns;
- *   <li>{@code exactly n}: the leader, then the oldest mirrors in sync, then the oldest others. If these are too few,
- *       the live nodes with the fewest replicas are added. A mirror that is down does not count, unless
- *       {@code ha-replace-lost} is false. It stays until enough others are in sync;
+ *   <li>{@code exactly n}: the leader, and the nodes that {@link ZoneSpread} chooses. It prefers the target of a
+ *       {@link ReplicaMove}, then the oldest mirrors in sync, then the oldest others. A mirror that is down does not count,
+ *       unless {@code ha-replace-lost} is false. It stays until enough others are in sync;
  *   <li>{@code nodes}: the listed nodes that are live. If none is live but one may return, everything stays. If the
  *       cluster has none of them, only the leader stays.
  * </ul>
@@ -41,8 +42,13 @@ public final class MirrorPlacement {
      * @param nodes live nodes that should hold the queue, the preferred leader first
      * @param awaited nodes that are down and keep their replica
      * @param copies the number of replicas in sync above which a surplus one can be removed
+     * @param leaving live replicas that give way to another zone or to a move. They serve until all wanted ones are in sync.
      */
-    record Wish(List<NodeName> nodes, Set<NodeName> awaited, int copies) {
+    record Wish(List<NodeName> nodes, Set<NodeName> awaited, int copies, List<NodeName> leaving) {
+        Wish(List<NodeName> nodes, Set<NodeName> awaited, int copies) {
+            this(nodes, awaited, copies, List.of());
+        }
+
         boolean wants(NodeName node) {
             return nodes.contains(node);
         }
@@ -94,13 +100,54 @@ public final class MirrorPlacement {
         return leader == null ? null : betterLeader(loads, leader, wish(loads, queue, leader, policy), inSync);
     }
 
+    /**
+     * Whether the leader must copy its backlog, even with manual synchronisation. A move needs that. So does a surplus replica
+     * after a lossy promotion: none is removed while one is abandoned, and a replica stays abandoned until it has all messages.
+     */
+    public static boolean needsSync(PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
+        NodeName leader = queue.leader();
+        if (leader == null || policy == null || !hasLateMirror(loads, queue)) {
+            return false;
+        }
+        if (queue.abandoned().isEmpty()) {
+            ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
+            return move != null && isUnderWay(loads, queue, policy, move);
+        }
+        Wish wish = wish(loads, queue, leader, policy);
+        return !policy.isSyncAutomatic()
+                && queue.abandoned().stream().allMatch(loads::canHold)
+                && queue.nodes().stream()
+                        .anyMatch(each -> loads.canHold(each)
+                                && !wish.wants(each)
+                                && !wish.leaving().contains(each));
+    }
+
+    static boolean hasLateMirror(PlannedLoads loads, QueuePlacement queue) {
+        return queue.replicas().stream().anyMatch(each -> !each.isInSync() && loads.canHold(each.node()));
+    }
+
+    /** Whether the steps of the queue lead to the end of this move, which is recorded in the metadata. */
+    static boolean isUnderWay(
+            PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, ReplicaMove move) {
+        NodeName leader = queue.leader();
+        if (leader == null
+                || queue.replica(move.from()) == null
+                || !queue.abandoned().isEmpty()) {
+            return false;
+        }
+        Wish wish = wish(loads, queue, leader, policy);
+        return wish.wants(move.to())
+                && !wish.wants(move.from())
+                && !wish.awaited().contains(move.from());
+    }
+
     static Wish wish(PlannedLoads loads, QueuePlacement queue, NodeName leader, @Nullable MirroringPolicy policy) {
         if (policy == null) {
             return alone(loads, queue, leader);
         }
         return switch (policy.mode()) {
             case ALL -> all(loads, queue);
-            case EXACTLY -> exactly(loads, queue, policy);
+            case EXACTLY -> exactly(loads, queue, leader, policy);
             case NODES -> listed(loads, queue, leader, policy.nodes());
         };
     }
@@ -121,26 +168,37 @@ public final class MirrorPlacement {
         return new Wish(nodes, Set.copyOf(down(loads, queue)), nodes.size());
     }
 
-    private static Wish exactly(PlannedLoads loads, QueuePlacement queue, MirroringPolicy policy) {
+    private static Wish exactly(PlannedLoads loads, QueuePlacement queue, NodeName leader, MirroringPolicy policy) {
         int count = policy.count();
         Comparator<Replica> byUse = Comparator.comparing((Replica each) -> !queue.isLedBy(each.node()))
                 .thenComparing(each -> !each.isInSync());
-        List<NodeName> nodes = new ArrayList<>(queue.replicas().stream()
+        List<NodeName> live = queue.replicas().stream()
                 .filter(each -> loads.canHold(each.node()))
                 .sorted(byUse) // the sort is stable, so the oldest comes first among equals
                 .map(Replica::node)
-                .limit(count)
-                .toList());
+                .toList();
+        List<NodeName> present = live.subList(0, Math.min(count, live.size()));
         List<NodeName> down = down(loads, queue);
-        int missing = count - nodes.size() - (policy.isLostReplaced() ? 0 : down.size());
-        loads.holders().stream()
-                .filter(each -> queue.replica(each) == null)
-                .sorted(loads.byReplicas())
-                .limit(Math.max(0, missing))
-                .forEach(nodes::add);
-        Set<NodeName> awaited =
-                new LinkedHashSet<>(down.subList(0, Math.max(0, Math.min(down.size(), count - nodes.size()))));
-        return new Wish(nodes, awaited, count);
+        int wanted = Math.max(present.size(), count - (policy.isLostReplaced() ? 0 : down.size()));
+        int possible = Math.min(wanted, loads.holders().size());
+        List<NodeName> awaited = down.subList(0, Math.min(down.size(), count - possible));
+
+        List<NodeName> nodes = new ArrayList<>(loads.canHold(leader) ? List.of(leader) : List.of());
+        List<NodeName> preferred = new ArrayList<>(live);
+        ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
+        if (move != null && loads.canHold(move.to()) && queue.replica(move.from()) != null) {
+            nodes.remove(move.from());
+            preferred.remove(move.to());
+            preferred.add(0, move.to());
+            if (preferred.remove(move.from())) {
+                preferred.add(move.from());
+            }
+        }
+        List<NodeName> taken = Stream.concat(nodes.stream(), awaited.stream()).toList();
+        nodes.addAll(ZoneSpread.choose(loads, taken, preferred, possible - nodes.size()));
+        List<NodeName> leaving =
+                present.stream().filter(each -> !nodes.contains(each)).toList();
+        return new Wish(nodes, new LinkedHashSet<>(awaited), count, leaving);
     }
 
     private static Wish listed(PlannedLoads loads, QueuePlacement queue, NodeName leader, List<NodeName> listed) {
@@ -186,8 +244,12 @@ public final class MirrorPlacement {
                 isSuperfluous = wantedInSync >= Math.min(wish.copies(), possible);
             } else if (!loads.canHold(node)) {
                 isSuperfluous = wantedInSync >= wish.copies();
+            } else if (replicas.get(i).isInSync()) {
+                isSuperfluous = inSync > wish.copies();
             } else {
-                isSuperfluous = !replicas.get(i).isInSync() || inSync > wish.copies();
+                // One that is leaving has most messages, and is back in sync long before its successor.
+                isSuperfluous = !wish.leaving().contains(node)
+                        || wantedInSync == wish.nodes().size();
             }
             if (isSuperfluous) {
                 return node;
@@ -199,11 +261,15 @@ public final class MirrorPlacement {
     /** The replica that should lead instead, or null. */
     private static @Nullable NodeName betterLeader(
             PlannedLoads loads, NodeName leader, Wish wish, List<NodeName> inSync) {
-        boolean isWanted = wish.wants(leader);
+        List<NodeName> serving = new ArrayList<>(wish.nodes());
+        if (!inSync.containsAll(wish.nodes())) {
+            serving.addAll(wish.leaving());
+        }
+        boolean isWanted = serving.contains(leader);
         if (isWanted && !loads.isDraining(leader)) {
             return null;
         }
-        List<NodeName> able = wish.nodes().stream().filter(inSync::contains).toList();
+        List<NodeName> able = serving.stream().filter(inSync::contains).toList();
         Stream<NodeName> fit = able.stream().filter(each -> !each.equals(leader) && !loads.isDraining(each));
         if (isWanted) {
             // The node is being drained, so its queues spread over the others.

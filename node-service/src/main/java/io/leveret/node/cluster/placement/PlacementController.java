@@ -15,6 +15,7 @@ import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.runtime.Containment;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,7 @@ public final class PlacementController implements AutoCloseable {
     /** The interval while a node is absent. It is short, because clients may wait for a queue. */
     private static final long ABSENT_TICK_NANOS = Duration.ofMillis(100).toNanos();
 
+    private static final long REBALANCER_TICK_NANOS = Duration.ofMillis(200).toNanos();
     private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
 
     private final MetadataStore store;
@@ -70,6 +73,7 @@ public final class PlacementController implements AutoCloseable {
     private final NodeClock clock;
     private final PlacementSettings settings;
     private final PlannedMoves moves;
+    private final Rebalancer rebalancer;
     private final AbsenceWatch absences;
     private final PolicyMatchers matchers = new PolicyMatchers();
     private final Set<QueueName> concerned = new LinkedHashSet<>();
@@ -85,6 +89,8 @@ public final class PlacementController implements AutoCloseable {
     private final Map<VhostName, DefinitionsImage> policiesBefore = new HashMap<>();
 
     private DefinitionsImage collected = DefinitionsImage.EMPTY;
+    private Map<String, List<NodeName>> collectedZones = Map.of();
+    private Set<String> collectedMoves = Set.of();
     private boolean isSweeping;
     /** All queues up to this one were checked; null for none. */
     private @Nullable QueueName sweptTo;
@@ -112,6 +118,7 @@ public final class PlacementController implements AutoCloseable {
         this.clock = clock;
         this.settings = settings;
         this.moves = new PlannedMoves(store, executor, clock, moves);
+        this.rebalancer = new Rebalancer(store, executor, this.moves);
         this.absences = new AbsenceWatch(liveness, store, settings.unseenGrace());
         store.addListener(this::changed);
         liveness.onChange(() -> executor.execute(this::watch));
@@ -124,6 +131,7 @@ public final class PlacementController implements AutoCloseable {
             isTicking = true;
             lastSweep = clock.nanoTime();
             tick();
+            tickRebalancer();
         });
     }
 
@@ -134,24 +142,18 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Moves leaders so that the nodes lead queues of a similar weight in sum. Works on any node.
+     * Moves replicas and then leaders, so that the nodes hold and lead queues of a similar weight in sum. Works on any node.
      *
      * @param weights how much each queue counts; one with 0 stays where it is
      * @return the moves, once they are planned
      */
-    public CompletionStage<Rebalancing> rebalance(ToLongFunction<QueueName> weights) {
-        return store.clusterUpToDate().thenApply(image -> {
-            List<QueuePlacement> queues = image.placements().values().stream()
-                    .filter(each -> weights.applyAsLong(each.queue()) > 0 && hasKnownPolicy(image, each))
-                    .toList();
-            List<Move.Step> steps = Rebalance.plan(
-                    new PlannedLoads(image),
-                    queues,
-                    each -> matchers.mirroring(image.definitions(), each.queue()),
-                    weights);
-            LOG.info("rebalance: {} of {} queues get another leader", steps.size(), queues.size());
-            return new Rebalancing(steps, moves.move(steps).toCompletableFuture());
-        });
+    public CompletionStage<Rebalancing> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
+        return rebalancer.begin(weights, movesReplicas);
+    }
+
+    /** Cancels the moves of replicas, and with them the rebalance of any node. @return their number */
+    public CompletionStage<Integer> cancelRebalance() {
+        return rebalancer.cancel();
     }
 
     /** Moves the leaders of these queues to this node, where it has a mirror in sync that the policy wants. Any thread. */
@@ -206,10 +208,12 @@ public final class PlacementController implements AutoCloseable {
     private void collect(ClusterDelta delta, ClusterImage image) {
         delta.definitions().policies().forEach(vhost -> policiesBefore.putIfAbsent(vhost, collected));
         collected = image.definitions();
-        if (hasMissed || delta.isReload() || !delta.nodes().isEmpty()) {
+        Map<String, List<NodeName>> zones = delta.definitions().hasParameters() ? image.zones() : collectedZones;
+        if (hasMissed || delta.isReload() || !delta.nodes().isEmpty() || !zones.equals(collectedZones)) {
             hasMissed = false;
             sweep();
         }
+        collectMoves(image);
         if (!delta.nodes().isEmpty()) {
             watch();
         }
@@ -226,6 +230,22 @@ public final class PlacementController implements AutoCloseable {
         planTurn(settings.collect().toNanos());
     }
 
+    /** The queues whose move has begun or ended. */
+    private void collectMoves(ClusterImage image) {
+        Set<String> before = collectedMoves;
+        Set<String> now = Set.copyOf(ReplicaMove.tasks(image).keySet());
+        collectedMoves = now;
+        Stream.concat(before.stream(), now.stream())
+                .filter(task -> before.contains(task) != now.contains(task))
+                .forEach(task -> {
+                    ReplicaMove move = ReplicaMove.parse(image, task);
+                    QueuePlacement queue = move == null ? null : image.placement(move.incarnation());
+                    if (queue != null) {
+                        concerned.add(queue.queue());
+                    }
+                });
+    }
+
     /** To match every queue with every policy again would make an import of many policies quadratic. */
     private void collectPolicies() {
         policiesBefore.forEach((vhost, before) ->
@@ -236,6 +256,7 @@ public final class PlacementController implements AutoCloseable {
     private void sweep() {
         // Changes may have passed while another node was the Raft leader.
         collected = store.cluster().definitions();
+        collectedZones = store.cluster().zones();
         policiesBefore.clear();
         concerned.clear();
         isSweeping = true;
@@ -259,6 +280,13 @@ public final class PlacementController implements AutoCloseable {
             failures.clear();
         }
         executor.schedule(this::tick, TICK_NANOS);
+    }
+
+    private void tickRebalancer() {
+        if (!isClosed) {
+            executor.schedule(this::tickRebalancer, REBALANCER_TICK_NANOS);
+            rebalancer.look();
+        }
     }
 
     private void planTurn(long delayNanos) {

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one image with their numbers of queues, including the steps that are already planned. So many queues
@@ -56,6 +57,11 @@ public final class PlannedLoads {
 
     boolean isDraining(NodeName node) {
         return image.isDraining(node);
+    }
+
+    @Nullable
+    String zone(NodeName node) {
+        return image.zone(node);
     }
 
     int leaders(NodeName node) {

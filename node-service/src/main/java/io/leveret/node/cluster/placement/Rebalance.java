@@ -67,7 +67,7 @@ public final class Rebalance {
                 NodeName from = queue.leader();
                 NodeName to = emptiest(led, open.get(queue)).orElse(null);
                 long weight = weights.applyAsLong(queue.queue());
-                if (from != null && to != null && count(led, from) - count(led, to) > weight + weight / GAIN_DIVISOR) {
+                if (from != null && to != null && count(led, from) - count(led, to) > leastGap(weight)) {
                     led.merge(from, -weight, Long::sum);
                     led.merge(to, weight, Long::sum);
                     moves.add(new PlacementStep.Lead(to).of(queue));
@@ -78,6 +78,11 @@ public final class Rebalance {
             isMoving = !moved.isEmpty();
         }
         return moves;
+    }
+
+    /** Moving a queue of this weight pays if two nodes differ by more than this. */
+    static long leastGap(long weight) {
+        return weight + weight / GAIN_DIVISOR;
     }
 
     /** The moves that make a node the leader of all these queues that it may lead. */

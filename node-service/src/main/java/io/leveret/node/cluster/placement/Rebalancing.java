@@ -1,27 +1,59 @@
 package io.leveret.node.cluster.placement;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.control.RebalanceProgress;
-import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The moves of a rebalance, which run in the background. */
-public record Rebalancing(List<Move.Step> steps, CompletableFuture<?> end) {
-    public static final Rebalancing NONE = new Rebalancing(List.of(), CompletableFuture.completedFuture(true));
+/** The progress of a rebalance, which runs in the background. Any thread. */
+public final class Rebalancing {
+    final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    final AtomicInteger replicasMoved = new AtomicInteger();
+
+    private final PlacementForecast.Plan plan;
+    private volatile Map<Long, NodeName> leaders;
+
+    Rebalancing(PlacementForecast.Plan plan) {
+        this.plan = plan;
+        this.leaders = plan.leaders();
+    }
+
+    /** One that had nothing to do. */
+    public static Rebalancing none() {
+        Rebalancing none = new Rebalancing(new PlacementForecast.Plan(List.of(), List.of(), Map.of(), List.of()));
+        none.end.complete(true);
+        return none;
+    }
+
+    /** The leaders are planned again when the replicas have moved, because that may take long. */
+    void replanned(ClusterImage image, Map<Long, NodeName> remaining) {
+        Map<Long, NodeName> next = new HashMap<>(leaders);
+        next.entrySet().removeIf(each -> !isReached(image, each));
+        next.putAll(remaining);
+        leaders = next;
+    }
 
     /** @param current is asked last, so that a rebalance that has ended shows all its moves */
     public RebalanceProgress progress(Supplier<ClusterImage> current) {
         boolean hasEnded = end.isDone();
+        Map<Long, NodeName> wanted = leaders;
         ClusterImage image = current.get();
-        int moved = 0;
-        for (Move.Step each : steps) {
-            QueuePlacement queue = image.placement(each.incarnation());
-            // A deleted queue needs no move.
-            moved += queue == null || queue.isLedBy(each.to()) ? 1 : 0;
-        }
-        return new RebalanceProgress(steps.size(), moved, hasEnded);
+        int moved = (int) wanted.entrySet().stream()
+                .filter(each -> isReached(image, each))
+                .count();
+        return new RebalanceProgress(
+                wanted.size(), moved, hasEnded, plan.replicas().size(), replicasMoved.get(), plan.notes());
+    }
+
+    /** A deleted queue needs no move. */
+    private static boolean isReached(ClusterImage image, Map.Entry<Long, NodeName> leader) {
+        QueuePlacement queue = image.placement(leader.getKey());
+        return queue == null || queue.isLedBy(leader.getValue());
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives each queue of an image its verdict. A queue is safe only if the {@link Forecast} for the loss of each node says so.
- * Pure. One thread.
+ * Gives each queue of an image its verdict. A queue is safe only if the {@link Forecast} for the loss of each node, and of each
+ * zone, says so. Pure. One thread.
  */
 public final class QueueVerdicts {
     /** What the leader reports, which the metadata does not record. */
@@ -26,7 +26,9 @@ public final class QueueVerdicts {
     }
 
     private final Map<NodeName, Forecast> losses = new HashMap<>();
+    private final List<Forecast> zoneLosses;
     private final boolean hasMajority;
+    private final boolean hasSpareZone;
     private final boolean hasSpareNode;
 
     /** @param hasMajority whether this node is with a majority; if not, the image may be out of date */
@@ -34,7 +36,11 @@ public final class QueueVerdicts {
         image.nodes().keySet().stream()
                 .filter(image::isLive)
                 .forEach(node -> losses.put(node, new Forecast(image, Forecast.Departure.LOSS, List.of(node))));
+        this.zoneLosses = image.zones().values().stream()
+                .map(nodes -> new Forecast(image, Forecast.Departure.LOSS, nodes))
+                .toList();
         this.hasMajority = hasMajority;
+        this.hasSpareZone = zoneLosses.stream().allMatch(loss -> loss.keepsMajority(voters));
         this.hasSpareNode = losses.values().stream().allMatch(loss -> loss.keepsMajority(voters));
     }
 
@@ -71,7 +77,21 @@ public final class QueueVerdicts {
         } else if (!hasSpareNode) {
             return SafetyReason.NO_SPARE_NODE;
         }
-        return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : SafetyReason.MIRRORED;
+        return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : ofZones(queue);
+    }
+
+    /** For a queue that survives the loss of any node. */
+    private SafetyReason ofZones(QueueCondition queue) {
+        Effect worst = zoneLosses.stream()
+                .map(loss -> loss.effectOn(queue))
+                .min(Effect::compareTo)
+                .orElse(Effect.NONE);
+        if (worst.isHarmful() && worst != Effect.NACKS) {
+            return SafetyReason.ONE_ZONE;
+        } else if (!hasSpareZone) {
+            return SafetyReason.MAJORITY_IN_ZONE;
+        }
+        return worst == Effect.NACKS ? SafetyReason.QUORUM_IN_ZONE : SafetyReason.MIRRORED;
     }
 
     private static SafetyReason ofOneCopy(QueueCondition queue) {

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.Values;
+import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.control.SyncRequest;
 import io.leveret.model.definition.BoundedPattern;
@@ -31,13 +32,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Drains and revives nodes, and spreads the leaders of queues. */
+/** Drains and revives nodes, and spreads the replicas and leaders of queues. */
 public final class MaintenanceResource {
     private static final long MEASURE_SECONDS = 2;
     private static final String OWN = "/node/maintenance";
     private static final String SYNC = "sync";
+    private static final String LEADERS_ONLY = "leaders-only";
 
     private final Resources resources;
 
@@ -53,9 +56,14 @@ public final class MaintenanceResource {
                 .add("GET", "nodes/{node}/maintenance", atNode(() -> progress(false)))
                 .add("PUT", "nodes/{node}/maintenance", atNode(() -> setDraining(true)))
                 .add("DELETE", "nodes/{node}/maintenance", atNode(() -> setDraining(false)))
-                .add("GET", "rebalance/queues", request -> rebalancePlan())
+                .add(
+                        "GET",
+                        "rebalance/queues",
+                        request -> Answer.of(rebalancePlan(request).leaders()))
+                .add("GET", "rebalance/plan", request -> Answer.of(rebalancePlan(request)))
                 .add("GET", "rebalance/progress", request -> rebalanceProgress())
-                .add("POST", "rebalance/queues", this::rebalance);
+                .add("POST", "rebalance/queues", this::rebalance)
+                .add("DELETE", "rebalance/queues", request -> cancelRebalance());
     }
 
     private Answer drain(ControlRequest request) {
@@ -116,13 +124,25 @@ public final class MaintenanceResource {
         return Answer.of(last);
     }
 
-    private Answer rebalancePlan() {
-        return Answer.of(
-                resources.scope().planner().rebalancePlan(resources.cluster().image()));
+    private RebalancePlan rebalancePlan(ControlRequest request) {
+        ToLongFunction<QueueName> weights = weights(request);
+        return resources
+                .scope()
+                .planner()
+                .rebalancePlan(resources.cluster().image(), weights, !request.flag(LEADERS_ONLY));
     }
 
     private Answer rebalance(ControlRequest request) {
-        ControlScope scope = resources.writable();
+        Await.result(resources.writable().planner().rebalance(weights(request), !request.flag(LEADERS_ONLY)));
+        return Answer.done();
+    }
+
+    private Answer cancelRebalance() {
+        return Answer.of(
+                Map.of("cancelled", Await.result(resources.writable().planner().cancelRebalance())));
+    }
+
+    private ToLongFunction<QueueName> weights(ControlRequest request) {
         BoundedPattern vhosts = pattern(request, "vhost-pattern");
         BoundedPattern queues = pattern(request, "queue-pattern");
         String by = request.query().getOrDefault("by", "number");
@@ -133,8 +153,7 @@ public final class MaintenanceResource {
             default -> throw ControlRefusal.badRequest(Values.invalid("rebalance mode", by, "number or load"));
         }
         weights.keySet().removeIf(each -> !vhosts.isIn(each.vhost().value()) || !queues.isIn(each.value()));
-        Await.result(scope.planner().rebalance(queue -> weights.getOrDefault(queue, 0L)));
-        return Answer.done();
+        return queue -> weights.getOrDefault(queue, 0L);
     }
 
     private static BoundedPattern pattern(ControlRequest request, String name) {

@@ -190,6 +190,7 @@ public final class OverviewResource {
                 List.of(),
                 figures,
                 node.role(),
+                scope.store().cluster().zone(node.name()),
                 report == null ? null : report.version(),
                 node.name().equals(scope.store().raftLeader()),
                 report != null && report.isPaused(),

@@ -37,18 +37,37 @@ public final class SafetyResource {
     private Answer whatIf(ControlRequest request) {
         String lost = request.query().getOrDefault("lose", "");
         String stopped = request.query().getOrDefault("stop", "");
-        if (lost.isEmpty() == stopped.isEmpty()) {
-            throw ControlRefusal.badRequest("name the nodes in either 'lose' or 'stop', separated by commas");
+        String zones = request.query().getOrDefault("lose-zone", "");
+        if ((lost + zones).isEmpty() == stopped.isEmpty()) {
+            throw ControlRefusal.badRequest(
+                    "name the nodes in either 'lose' or 'stop', or zones in 'lose-zone', separated by commas");
         }
         // A paused or lagging node would answer for the past.
         ClusterImage image = Await.result(resources.writable().store().clusterUpToDate());
-        List<NodeName> nodes = Stream.of((lost + stopped).split(",", -1))
-                .map(name -> member(image, name.strip()))
+        List<NodeName> nodes = Stream.concat(
+                        names(lost + stopped).map(name -> member(image, name)),
+                        names(zones).flatMap(zone -> members(image, zone).stream()))
                 .distinct()
                 .toList();
-        Forecast.Departure departure = lost.isEmpty() ? Forecast.Departure.STOP : Forecast.Departure.LOSS;
+        Forecast.Departure departure = stopped.isEmpty() ? Forecast.Departure.LOSS : Forecast.Departure.STOP;
         return Answer.of(new Forecast(image, departure, nodes)
                 .report(resources.scope().voters().get()));
+    }
+
+    private static Stream<String> names(String list) {
+        return list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1)).map(String::strip);
+    }
+
+    private static List<NodeName> members(ClusterImage image, String zone) {
+        Map<String, List<NodeName>> zones = image.zones();
+        List<NodeName> members = zones.get(zone);
+        if (members == null) {
+            throw ControlRefusal.badRequest(
+                    zones.isEmpty()
+                            ? "no node has a zone. Set LEVERET_ZONE or node_tags.zone, and finish any upgrade"
+                            : "'" + zone + "' is not one of the zones " + zones.keySet());
+        }
+        return members;
     }
 
     /** By its name, or by the part before the {@code @} if only one member has that. */

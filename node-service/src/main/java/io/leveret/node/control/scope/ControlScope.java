@@ -2,7 +2,7 @@ package io.leveret.node.control.scope;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
-import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.model.view.ListenerView;
 import io.leveret.node.bridge.Bridges;
@@ -107,18 +107,21 @@ public record ControlScope(
     /** The planner that places queues. */
     public interface Planner {
         /**
-         * Spreads the leaders evenly. Completes when the moves are planned; they continue in the background.
+         * Spreads replicas and leaders evenly. Completes when the moves are planned; they continue in the background.
          *
          * @param weights how much each queue counts; one with 0 stays where it is
          */
-        CompletionStage<?> rebalance(ToLongFunction<QueueName> weights);
+        CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas);
 
         /** Null if this node has begun no rebalance. */
         @Nullable
         RebalanceProgress rebalanceProgress(Supplier<ClusterImage> current);
 
-        /** What a rebalance by number would do in this image. */
-        List<LeaderMoves> rebalancePlan(ClusterImage image);
+        /** What a rebalance would do in this image. */
+        RebalancePlan rebalancePlan(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas);
+
+        /** Completes with the number of moves of replicas that were cancelled. */
+        CompletionStage<Integer> cancelRebalance();
 
         /**
          * Moves a leader to a mirror in sync. Completes when the attempt has ended.

@@ -97,8 +97,8 @@ class InternalStateTest {
 
         assertThat(image.internal().featureFlags()).containsExactly("queue_backup");
         assertThat(image.internal().releases())
-                .isEqualTo(
-                        Map.of("a", new InternalState.Release("0.3.0", 1, List.of("queue_backup", "node_renaming"))));
+                .isEqualTo(Map.of(
+                        "a", new InternalState.Release("0.3.0", 1, List.of("queue_backup", "node_renaming"), null)));
         assertThat(image.internal().migration())
                 .isEqualTo(new Migration(
                         "http://u:p@old",

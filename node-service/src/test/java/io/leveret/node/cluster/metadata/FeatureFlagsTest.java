@@ -6,6 +6,7 @@ import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -30,11 +31,12 @@ class FeatureFlagsTest {
         startOld(node, boot);
         work(node, boot);
         work(node, boot);
-        assertThat(flags.due(node, boot, "new")).isEmpty();
+        work(node, boot);
+        assertThat(flags.due(node, boot, "new", "east")).isEmpty();
     }
 
     private void work(NodeName node, long boot) {
-        flags.due(node, boot, "new").forEach(each -> apply(new ClusterCommand.Define(each)));
+        flags.due(node, boot, "new", "east").forEach(each -> apply(new ClusterCommand.Define(each)));
     }
 
     @Test
@@ -46,10 +48,25 @@ class FeatureFlagsTest {
         assertThat(flags.enabled()).isEmpty();
         assertThat(flags.lacking(FEATURE)).containsExactly(A);
         assertThat(flags.version(A)).isNull();
-        assertThat(flags.due(A, 1, "new")).as("an earlier process has no say").isEmpty();
+        assertThat(flags.due(A, 1, "new", "east"))
+                .as("an earlier process has no say")
+                .isEmpty();
 
         startNew(A, 3);
         assertThat(flags.isEnabled(FEATURE)).isTrue();
+    }
+
+    @Test
+    void aZoneIsStoredOnlyWhenNoOldNodeIsLeftAndOutlastsARestart() {
+        startOld(B, 1);
+        startNew(A, 1);
+        assertThat(flags.image().zones()).isEmpty();
+        startNew(B, 2);
+        work(A, 1);
+        startOld(A, 2);
+        assertThat(flags.image().zones()).containsExactly(Map.entry("east", List.of(A, B)));
+        flags.due(A, 2, "new", null).forEach(each -> apply(new ClusterCommand.Define(each)));
+        assertThat(flags.image().zone(A)).isNull();
     }
 
     @Test
@@ -71,6 +88,7 @@ class FeatureFlagsTest {
         assertThat(flags.enabled()).isEmpty();
 
         startNew(B, 1);
+        work(A, 1);
         apply(new ClusterCommand.NodeDown(B, 1));
         apply(new ClusterCommand.ForgetNode(B));
         work(A, 1);

@@ -9,6 +9,7 @@ import io.leveret.model.control.WhatIf.Effect;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.cluster.safety.DrainForecast;
 import io.leveret.node.cluster.safety.Forecast;
 import io.leveret.node.cluster.safety.Forecast.Departure;
@@ -113,6 +114,39 @@ class ForecastTest {
         assertThat(reason()).isEqualTo(SafetyReason.NO_SPARE_COPY);
         assertThat(without(Departure.LOSS, "a").effectOn(condition())).isEqualTo(Effect.NACKS);
         assertThat(without(Departure.LOSS, "a", "b").effectOn(condition())).isEqualTo(Effect.STOPS);
+    }
+
+    private void zones(String... zones) {
+        for (int i = 0; i < zones.length; i++) {
+            s.apply(new ClusterCommand.Define(new DefinitionChange.SetRelease(
+                    VOTERS.get(i).value(), new InternalState.Release("1", 1, List.of(), zones[i]))));
+        }
+    }
+
+    @Test
+    void aQueueIsSafeOnlyIfItSurvivesTheLossOfEachZone() {
+        s.policy(Map.of("ha-mode", "exactly", "ha-params", 2L));
+        s.declare("q", true, "a", "b");
+        zones("x", "x", "y");
+        assertThat(reason()).isEqualTo(SafetyReason.ONE_ZONE);
+        s.add("q", "c");
+        assertThat(reason()).as("the copy elsewhere is not in sync").isEqualTo(SafetyReason.ONE_ZONE);
+        s.join("q", "c");
+        assertThat(reason()).isEqualTo(SafetyReason.MAJORITY_IN_ZONE);
+        zones("x", "y", "z");
+        assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
+    }
+
+    @Test
+    void aZoneMayHoldTheMajorityOfAQueueWithoutThatOfTheCluster() {
+        List.of("d", "e").forEach(each -> s.up(each, 1));
+        zones("x", "x", "y");
+        s.policy(Map.of("ha-mode", "exactly", "ha-params", 3L, "ha-min-in-sync", 2L));
+        s.declare("q", true, "a", "b", "c");
+        assertThat(new QueueVerdicts(s.image, s.image.nodes().keySet(), true)
+                        .of(condition(), LeaderState.SERVING)
+                        .knownReason())
+                .isEqualTo(SafetyReason.QUORUM_IN_ZONE);
     }
 
     @Test

@@ -143,7 +143,7 @@ class OddDefinitionsTest {
             verdicts.of(safety.of(each), QueueVerdicts.LeaderState.SERVING);
             PolicyForecast.of(safety.of(each), safety.of(each), false);
         }
-        forecast.rebalance(image);
+        forecast.rebalance(image, queue -> 1, true);
         VHOSTS.forEach(
                 vhost -> definitions.policies(vhost).values().forEach(each -> PolicyFaults.of(each, definitions)));
     }

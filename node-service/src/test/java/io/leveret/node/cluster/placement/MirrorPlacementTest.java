@@ -300,7 +300,7 @@ class MirrorPlacementTest {
     }
 
     @Test
-    void anUnwantedLeaderMovesToADrainedNodeIfThereIsNoOther() {
+    void anUnwantedQueueMovesToADrainedNodeIfThereIsNoOther() {
         scene.declare("q", "AB");
         scene.drain("B", true);
         scene.policy(listed("B"));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.VhostName;
-import io.leveret.model.control.LeaderMoves;
+import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -414,17 +414,28 @@ class PlacementControllerTest {
     }
 
     @Test
+    void queuesSpreadAsSoonAsTheirNodesAnnounceZones() {
+        policy(Scene.exactly(2));
+        scene.declare("q", "AB");
+        pass(2_000);
+        scene.zones("AB", "C");
+        store.changed();
+        pass(100);
+        assertThat(scene.shape("q")).isEqualTo("A*Bc");
+    }
+
+    @Test
     void rebalanceMovesThePlannedLeaders() {
         policy(Scene.all());
         for (int i = 0; i < 9; i++) {
             scene.declare(i < 6 ? "a" + i : "b" + i, "ABC");
         }
         var moved = controller
-                .rebalance(queue -> queue.value().startsWith("a") ? 1 : 0)
+                .rebalance(queue -> queue.value().startsWith("a") ? 1 : 0, false)
                 .toCompletableFuture();
         pass(30);
         assertThat(moved.thenApply(each -> each.progress(() -> scene.image)))
-                .isCompletedWithValue(new RebalanceProgress(4, 4, true));
+                .isCompletedWithValue(new RebalanceProgress(4, 4, true, 0, 0, List.of()));
         assertThat(scene.image.load(n("A")).leaders()).isEqualTo(5);
         assertThat(scene.image.load(n("B")).leaders()).isEqualTo(2);
     }
@@ -436,15 +447,15 @@ class PlacementControllerTest {
             scene.declare("a" + i, "ABC");
         }
         PlacementForecast forecast = new PlacementForecast();
-        assertThat(forecast.rebalance(scene.image))
+        assertThat(forecast.rebalance(scene.image, queue -> 1, false).leaders())
                 .containsExactly(
-                        new LeaderMoves(n("A").value(), n("B").value(), 3),
-                        new LeaderMoves(n("A").value(), n("C").value(), 3));
-        var moved = controller.rebalance(queue -> 1).toCompletableFuture();
+                        new QueueMoves(n("A").value(), n("B").value(), 3),
+                        new QueueMoves(n("A").value(), n("C").value(), 3));
+        var moved = controller.rebalance(queue -> 1, false).toCompletableFuture();
 
         pass(30);
         assertThat(moved.thenApply(each -> each.progress(() -> scene.image)))
-                .isCompletedWithValue(new RebalanceProgress(6, 6, true));
+                .isCompletedWithValue(new RebalanceProgress(6, 6, true, 0, 0, List.of()));
         assertThat(scene.image.load(n("B")).leaders()).isEqualTo(3);
         assertThat(scene.image.load(n("C")).leaders()).isEqualTo(3);
     }

@@ -48,11 +48,15 @@ class PlacementPropertyTest {
 
     private static final class Run {
         private final Random random;
+
         private final Scene scene = new Scene(NODES);
         private final List<String> trace = new ArrayList<>();
 
         Run(long seed) {
             random = new Random(seed);
+            if (seed % 2 == 0) {
+                scene.zones("AB", "CD", "E");
+            }
         }
 
         void play() {
@@ -230,6 +234,7 @@ class PlacementPropertyTest {
                 case EXACTLY -> {
                     int possible = Math.max(1, Math.min(policy.count(), holders.size()));
                     if (policy.isLostReplaced()) {
+                        spreads(live, policy.count());
                         assertThat(live.size() == possible || (!isFree && live.size() > possible))
                                 .isTrue();
                         assertThat(queue.nodes().size() == possible || possible < policy.count() || !isFree)
@@ -251,6 +256,17 @@ class PlacementPropertyTest {
                 default -> throw new AssertionError("no check for " + policy.mode());
             }
             leaderServes(queue);
+        }
+
+        private void spreads(Set<NodeName> live, int count) {
+            long usable = holders().stream()
+                    .filter(each -> !scene.image.isDraining(each))
+                    .map(scene.image::zone)
+                    .distinct()
+                    .count();
+            assertThat(live.stream().map(scene.image::zone).distinct().count())
+                    .as("zones")
+                    .isGreaterThanOrEqualTo(Math.min(count, usable));
         }
 
         /** A drained node may only lead if no other node can. */

@@ -10,6 +10,7 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InternalState;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PolicyMatchers;
 import io.leveret.node.cluster.metadata.ClusterCommand;
@@ -95,6 +96,16 @@ final class Scene {
 
     void drain(String node, boolean isDraining) {
         apply(new ClusterCommand.SetDraining(n(node), isDraining));
+    }
+
+    /** Each argument has the nodes of one zone. */
+    void zones(String... zones) {
+        for (String zone : zones) {
+            for (NodeName node : nodes(zone)) {
+                apply(new ClusterCommand.Define(new DefinitionChange.SetRelease(
+                        node.value(), new InternalState.Release("1", boot(node.value()), List.of(), zone))));
+            }
+        }
     }
 
     long boot(String node) {
