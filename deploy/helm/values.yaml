@@ -29,6 +29,30 @@ clustering:
   enabled: true
   # Default: the full name of the release.
   name: ""
+  # An upgrade that would delete the pods of cluster members is refused, unless replicaCount is this number.
+  forceScaleDownTo: 0
+
+# The policy "helm-mirroring", which each node sets when it starts. Bitnami's chart has no such value.
+mirroring:
+  enabled: false
+  # It must exist, or no node starts.
+  vhost: /
+  pattern: ".*"
+  # A queue has one policy. Yours win over this one, so they need their own ha-mode.
+  priority: -1
+  definition:
+    ha-mode: all
+    ha-sync-mode: automatic
+
+# Spreads the pods over zones, and gives each node the zone of its pod. Bitnami's chart has no such value.
+zones:
+  enabled: false
+  # The label of the Kubernetes nodes.
+  topologyKey: topology.kubernetes.io/zone
+  # Or ScheduleAnyway. topologySpreadConstraints takes the place of the chart's constraint.
+  whenUnsatisfiable: DoNotSchedule
+  # A ClusterRole with which the service account may get nodes. false: you grant that yourself.
+  createRole: true
 
 auth:
   # The first user. Both count at the first start of the cluster only. Without a password the chart makes one.

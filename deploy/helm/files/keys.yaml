@@ -30,7 +30,8 @@ applied: [
   metrics.serviceMonitor.path, metrics.serviceMonitor.params, metrics.serviceMonitor.honorLabels,
   metrics.serviceMonitor.relabelings, metrics.serviceMonitor.metricRelabelings, metrics.prometheusRule.enabled,
   metrics.prometheusRule.namespace, metrics.prometheusRule.additionalLabels, metrics.prometheusRule.builtIn,
-  metrics.prometheusRule.rules]
+  metrics.prometheusRule.rules, clustering.forceScaleDownTo, mirroring.enabled, mirroring.vhost, mirroring.pattern,
+  mirroring.priority, mirroring.definition, zones.enabled, zones.topologyKey, zones.whenUnsatisfiable, zones.createRole]
 
 # Nothing is installed if one of these is set.
 refused:

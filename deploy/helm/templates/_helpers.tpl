@@ -108,3 +108,17 @@ amqpTls: amqp-tls
 metrics: metrics
 {{- end }}
 {{- end }}
+
+{{/* Those of the ports that the service has. Metrics need no password, and a balancer would mix those of several nodes. */}}
+{{- define "leveret.servicePorts" -}}
+{{- $isOffered := dict "amqp" .Values.service.portEnabled "amqpTls" true "manager" .Values.service.managerPortEnabled }}
+{{- range $key, $port := include "leveret.ports" . | fromYaml }}
+{{- if get $isOffered $key }}
+{{ $key }}: {{ $port }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "leveret.serviceAccount" -}}
+{{ tpl .Values.serviceAccount.name . | default (.Values.serviceAccount.create | ternary (include "leveret.fullname" .) "default") }}
+{{- end }}

@@ -28,6 +28,12 @@ stringData:
     {{- if .Values.loadDefinition.enabled }}
     load_definitions = {{ .Values.loadDefinition.file }}
     {{- end }}
+    {{- if (.Values.mirroring).enabled }}
+    load_definitions = /etc/rabbitmq/mirroring.json
+    {{- end }}
+    {{- if (.Values.zones).enabled }}
+    include /etc/leveret-zone/zone.conf
+    {{- end }}
     {{- with .Values.memoryHighWatermark }}
     {{- if .enabled }}
     {{- /* JSON writes a large number without an exponent. Mi of Kubernetes is MiB. */}}
@@ -36,3 +42,10 @@ stringData:
     {{- end }}
   extra.conf: {{ tpl .Values.extraConfiguration . | quote }}
   advanced.config: {{ tpl (.Values.advancedConfiguration | default "") . | default "[]." | quote }}
+  {{- /* The key is always there, because pods of the former revision may restart during a rollout. */}}
+  {{- $policies := list }}
+  {{- if (.Values.mirroring).enabled }}
+  {{- $policy := pick .Values.mirroring "vhost" "pattern" "priority" "definition" }}
+  {{- $policies = merge $policy (dict "name" "helm-mirroring" "apply-to" "queues") | list }}
+  {{- end }}
+  mirroring.json: {{ dict "policies" $policies | toJson | quote }}

@@ -10,6 +10,16 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "leveret.selector" . | nindent 14 }}
+    # For `helm test`.
+    - from:
+        - podSelector:
+            matchLabels:
+              leveret-test: {{ include "leveret.fullname" . }}
+      ports:
+        - port: control
+        {{- range include "leveret.servicePorts" . | fromYaml }}
+        - port: {{ . }}
+        {{- end }}
     - ports:
         {{- range $key, $_ := include "leveret.ports" . | fromYaml }}
         - port: {{ get $.Values.containerPorts $key }}

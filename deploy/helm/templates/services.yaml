@@ -13,17 +13,13 @@ spec:
   {{- include "leveret.given" (list . $fields) | nindent 2 }}
   selector: {{- include "leveret.selector" . | nindent 4 }}
   ports:
-    {{- /* Metrics need no password, and a balancer would mix those of several nodes. */}}
-    {{- $isOffered := dict "amqp" $service.portEnabled "amqpTls" true "manager" $service.managerPortEnabled }}
-    {{- range $key, $port := include "leveret.ports" . | fromYaml }}
-    {{- if get $isOffered $key }}
+    {{- range $key, $port := include "leveret.servicePorts" . | fromYaml }}
     - name: {{ $port }}
       port: {{ get $service.ports $key }}
       targetPort: {{ $port }}
       {{- if and (ne $service.type "ClusterIP") (get $service.nodePorts $key) }}
       nodePort: {{ get $service.nodePorts $key }}
       {{- end }}
-    {{- end }}
     {{- end }}
 ---
 apiVersion: v1

@@ -1,6 +1,8 @@
 {{- include "leveret.check" . }}
 {{- $name := include "leveret.fullname" . }}
 {{- $storage := .Values.persistence }}
+{{- $hasZones := (.Values.zones).enabled }}
+{{- $selector := dict "matchLabels" (include "leveret.selector" . | fromYaml) }}
 {{- $hasDefinitions := and .Values.loadDefinition.enabled .Values.loadDefinition.existingSecret }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -17,19 +19,22 @@ spec:
     metadata:
       {{- $labels := merge (include "leveret.selector" . | fromYaml) .Values.podLabels .Values.commonLabels }}
       {{- $files := print (include (print .Template.BasePath "/configuration.yaml") .) (include "leveret.render" (list . .Values.extraSecrets)) }}
+      {{- /* Only a node with an empty volume uses the size hint, so another replicaCount restarts nobody. */}}
+      {{- $files = regexReplaceAll `target_cluster_size_hint = \d+` $files "" }}
       {{- $scraping := .Values.metrics.enabled | ternary .Values.metrics.podAnnotations dict }}
-      {{- $annotations := merge (dict "checksum/configuration" (sha256sum $files)) .Values.podAnnotations $scraping }}
+      {{- $annotations := merge (dict "checksum/configuration" (sha256sum $files) "kubectl.kubernetes.io/default-container" "leveret") .Values.podAnnotations $scraping }}
       {{- include "leveret.given" (list . (dict "labels" $labels "annotations" $annotations)) | nindent 6 }}
     spec:
-      serviceAccountName: {{ tpl .Values.serviceAccount.name . | default (.Values.serviceAccount.create | ternary $name "default") }}
-      automountServiceAccountToken: false
-      # The variables for a service such as leveret-admin would look like settings.
-      enableServiceLinks: false
+      {{- include "leveret.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      {{- $plain := pick .Values "affinity" "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" "initContainers" }}
+      {{- $plain := pick .Values "affinity" "topologySpreadConstraints" "priorityClassName" }}
+      {{- if and $hasZones (not .Values.topologySpreadConstraints) }}
+      {{- $spread := merge (dict "maxSkew" 1 "labelSelector" $selector) (pick .Values.zones "topologyKey" "whenUnsatisfiable") }}
+      {{- $_ := set $plain "topologySpreadConstraints" (list $spread) }}
+      {{- end }}
       {{- include "leveret.given" (list . $plain) | nindent 6 }}
       {{- if and .Values.podAntiAffinityPreset (not .Values.affinity) }}
-      {{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "leveret.selector" . | fromYaml)) }}
+      {{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.podAntiAffinityPreset "hard" }}
@@ -40,23 +45,27 @@ spec:
               podAffinityTerm: {{- toYaml $apart | nindent 16 }}
           {{- end }}
       {{- end }}
-      {{- with concat .Values.global.imagePullSecrets .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ if kindIs "map" . }}{{ .name }}{{ else }}{{ . }}{{ end }}
+      {{- if or $hasZones .Values.initContainers }}
+      initContainers:
+        {{- if $hasZones }}
+        # Before Kubernetes 1.35 the downward API has no labels of the node.
+        - name: zone
+          {{- include "leveret.container" . | nindent 10 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          command: [python3, -c, {{ .Files.Get "files/zone.py" | quote }}, {{ quote .Values.zones.topologyKey }}, /etc/leveret-zone/zone.conf]
+          env:
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          volumeMounts:
+            - {name: zone, mountPath: /etc/leveret-zone}
+            - {name: zone-token, mountPath: /var/run/secrets/zone, readOnly: true}
         {{- end }}
-      {{- end }}
-      {{- if .Values.podSecurityContext.enabled }}
-      securityContext: {{- omit .Values.podSecurityContext "enabled" | toYaml | nindent 8 }}
+        {{- with .Values.initContainers }}{{ include "leveret.render" (list $ .) | nindent 8 }}{{ end }}
       {{- end }}
       containers:
         - name: leveret
-          image: {{ include "leveret.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "leveret.container" . | nindent 10 }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          {{- if .Values.containerSecurityContext.enabled }}
-          securityContext: {{- omit .Values.containerSecurityContext "enabled" | toYaml | nindent 12 }}
-          {{- end }}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -71,11 +80,6 @@ spec:
                 secretKeyRef:
                   name: {{ include "leveret.passwordSecret" . }}
                   key: {{ include "leveret.passwordKey" . }}
-            - name: RABBITMQ_ERLANG_COOKIE
-              valueFrom:
-                secretKeyRef:
-                  name: {{ tpl .Values.auth.existingErlangSecret . | default $name }}
-                  key: {{ include "leveret.cookieKey" . }}
             {{- with print .Values.plugins " " .Values.extraPlugins | trim }}
             - name: RABBITMQ_PLUGINS
               value: {{ quote . }}
@@ -88,16 +92,7 @@ spec:
             - name: LEVERET_TOTAL_MEMORY
               valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
             {{- end }}
-            {{- with .Values.extraEnvVars }}{{ include "leveret.render" (list $ .) | nindent 12 }}{{ end }}
-          {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
-          envFrom:
-            {{- with .Values.extraEnvVarsCM }}
-            - configMapRef: {name: {{ tpl . $ | quote }}}
-            {{- end }}
-            {{- with .Values.extraEnvVarsSecret }}
-            - secretRef: {name: {{ tpl . $ | quote }}}
-            {{- end }}
-          {{- end }}
+            {{- include "leveret.cookieAndExtraVariables" . | nindent 10 }}
           ports:
             - {name: control, containerPort: 15681}
             {{- range $key, $port := include "leveret.ports" . | fromYaml }}
@@ -123,6 +118,9 @@ spec:
             {{- if .Values.auth.tls.enabled }}
             - {name: certificate, mountPath: /etc/leveret-tls, readOnly: true}
             {{- end }}
+            {{- if $hasZones }}
+            - {name: zone, mountPath: /etc/leveret-zone, readOnly: true}
+            {{- end }}
             {{- if $hasDefinitions }}
             - {name: definitions, mountPath: {{ dir .Values.loadDefinition.file | quote }}, readOnly: true}
             {{- end }}
@@ -140,6 +138,7 @@ spec:
                     - {key: rabbitmq.conf, path: rabbitmq.conf}
                     - {key: extra.conf, path: conf.d/extraConfiguration.conf}
                     - {key: advanced.config, path: advanced.config}
+                    - {key: mirroring.json, path: mirroring.json}
               {{- with .Values.extraConfigurationExistingSecret }}
               - secret:
                   name: {{ tpl . $ }}
@@ -150,6 +149,16 @@ spec:
         - name: certificate
           secret:
             secretName: {{ tpl .Values.auth.tls.existingSecret . | default (print $name "-certs") }}
+        {{- end }}
+        {{- if $hasZones }}
+        - name: zone
+          emptyDir: {}
+        # Only the init container gets a token.
+        - name: zone-token
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
         {{- end }}
         {{- if $hasDefinitions }}
         - name: definitions

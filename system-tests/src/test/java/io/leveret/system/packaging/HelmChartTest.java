@@ -7,6 +7,7 @@ import com.marcnuri.helm.Helm;
 import io.leveret.model.settings.Cookie;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -32,7 +34,115 @@ class HelmChartTest {
         RabbitMqSettings settings = release.settings("shop-leveret-0", folder);
         assertThat(settings.remarks()).isEmpty();
         assertThat(settings.environment().get("LEVERET_DEFAULT_PASS")).hasSize(24);
-        assertThat(release.spec("NetworkPolicy").findValuesAsString("port")).containsExactly("5672", "15672");
+        assertThat(release.spec("NetworkPolicy").at("/ingress/2").findValuesAsString("port"))
+                .containsExactly("5672", "15672");
+    }
+
+    /** Helm warns of a symbolic link at every command. */
+    @Test
+    void theChartHasACopyOfTheAlertsAndNoLinks() throws IOException {
+        try (Stream<Path> files = Files.walk(HelmRelease.CHART)) {
+            assertThat(files).noneMatch(Files::isSymbolicLink);
+        }
+        assertThat(HelmRelease.CHART.resolve("files/alerts.yml"))
+                .as("run: cp deploy/prometheus/alerts.yml deploy/helm/files")
+                .hasSameTextualContentAs(Path.of("../deploy/prometheus/alerts.yml"));
+    }
+
+    @Test
+    void anotherReplicaCountRestartsNoPodAndAnotherConfigurationDoes() {
+        JsonNode three = template("replicaCount=3");
+
+        assertThat(template("replicaCount=5")).isEqualTo(three);
+        assertThat(template("replicaCount=3", "clustering.name=other")).isNotEqualTo(three);
+        assertThat(template("replicaCount=3", "mirroring.enabled=true")).isNotEqualTo(three);
+    }
+
+    private static JsonNode template(String... changes) {
+        return HelmRelease.of("", changes).spec("StatefulSet").path("template");
+    }
+
+    /** Each letter is a pod that is ready (R) or not (-). */
+    @ParameterizedTest
+    @CsvSource({
+        "RRR, 1, 'from 3 pods to 1, but these are still in the cluster: shop-leveret-1, shop-leveret-2.'",
+        "RRRR-, 3, 'still in the cluster: shop-leveret-3.'",
+        "---, 1, no pod is ready"
+    })
+    void anUpgradeThatDeletesMembersIsRefusedUnlessForced(String pods, int count, String reason) {
+        String lower = "replicaCount=" + count;
+
+        assertThatThrownBy(() -> HelmRelease.over(pods, lower)).hasMessageContainingAll(reason, "reuse-values");
+        assertThatThrownBy(() -> HelmRelease.over(pods, lower, "clustering.forceScaleDownTo=2"))
+                .hasMessageContaining(reason);
+        expect(
+                HelmRelease.over(pods, lower, "clustering.forceScaleDownTo=" + count)
+                        .spec("StatefulSet"),
+                "/replicas",
+                "" + count);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"R--, 1", "RRR--, 3", "RRR, 3", "---, 3", "RRR, 5", "RRR, 0"})
+    void otherChangesOfReplicaCountPass(String pods, int count) {
+        expect(HelmRelease.over(pods, "replicaCount=" + count).spec("StatefulSet"), "/replicas", "" + count);
+    }
+
+    @Test
+    void aNodeLoadsTheMirroringPolicy() throws IOException {
+        HelmRelease release = HelmRelease.of(
+                "",
+                "mirroring.enabled=true",
+                "mirroring.definition.ha-mode=exactly",
+                "mirroring.definition.ha-params=2");
+        Path file =
+                Path.of(release.settings("shop-leveret-0", folder).environment().get("LEVERET_LOAD_DEFINITIONS"));
+
+        assertThat(HelmRelease.YAML.readTree(
+                        folder.resolve(Path.of("/etc/rabbitmq").relativize(file))))
+                .isEqualTo(HelmRelease.YAML.readTree("""
+                        policies:
+                          - {name: helm-mirroring, vhost: /, pattern: ".*", apply-to: queues, priority: -1,
+                             definition: {ha-mode: exactly, ha-params: 2, ha-sync-mode: automatic}}"""));
+    }
+
+    @Test
+    void zonesSpreadThePodsAndGiveOnlyTheInitContainerAToken() {
+        HelmRelease release = HelmRelease.of("", "zones.enabled=true", "zones.topologyKey=rack");
+
+        expect(release.pod(), "/topologySpreadConstraints/0/topologyKey", "rack");
+        assertThat(release.pod().at("/topologySpreadConstraints/0/labelSelector"))
+                .isEqualTo(release.spec("StatefulSet").path("selector"));
+        expect(release.pod(), "/initContainers/0/command/3", "rack");
+        expect(release.pod(), "/automountServiceAccountToken", "false");
+        assertThat(release.pod().path("containers").toString()).doesNotContain("zone-token");
+        expect(release.find("ClusterRoleBinding", "prod:shop-leveret:zone"), "/subjects/0/name", "shop-leveret");
+        assertThat(HelmRelease.of("")
+                        .find("ClusterRole", "prod:shop-leveret:zone")
+                        .isMissingNode())
+                .isTrue();
+    }
+
+    /** As after {@code --reuse-values} from the chart of release 1.0.0. */
+    @Test
+    void valuesWithoutTheNewerDefaultsStillRender() {
+        assertThat(template("mirroring=null", "zones=null", "clustering.forceScaleDownTo=null"))
+                .isEqualTo(template());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "loadDefinition.enabled=true, mirroring.enabled",
+        "mirroring.definition.ha-mode=two, mirroring.definition.ha-mode",
+        "mirroring.definition.ha-mode=exactly, mirroring.definition.ha-params",
+        "mirroring.definition.ha-params=2, mirroring.definition.ha-params",
+        "mirroring.pattern=null, mirroring.pattern",
+        "zones.whenUnsatisfiable=Never, zones.whenUnsatisfiable",
+        "serviceAccount.create=false, serviceAccount.create"
+    })
+    void mirroringAndZonesRefuseWhatCannotWork(String value, String key) {
+        assertThatThrownBy(() -> HelmRelease.of("", "mirroring.enabled=true", "zones.enabled=true", value))
+                .hasMessageContaining(key + ": ");
     }
 
     @Test

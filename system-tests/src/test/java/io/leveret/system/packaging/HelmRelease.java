@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** What Helm makes of the chart, as the release "shop" in the namespace "prod". */
@@ -25,19 +26,22 @@ record HelmRelease(List<JsonNode> objects, String notes) {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    private static final Path OFFLINE = withoutLookups();
+    private static final String LOOKUP = "\\(lookup \\S+ (\\S+) \\S+ (\\([^)]*\\)|[^)]*)\\)";
+    private static final Path OFFLINE = withLookupsIn(Map.of());
 
     /**
-     * A copy of the chart in which no secret of an earlier release is found. Unlike the program, the library would ask the
-     * Kubernetes of whoever runs the test, also in a dry run.
+     * A copy of the chart that finds only these objects of an earlier release, by {@code KIND/NAME}. Unlike the program, the library
+     * would ask the Kubernetes of whoever runs the test, also in a dry run.
      */
-    private static Path withoutLookups() {
+    private static Path withLookupsIn(Map<String, Object> objects) {
+        String found = "(`%s` | fromJson | dig (print $1 \"/\" ($2)) dict)"
+                .formatted(new JsonMapper().writeValueAsString(objects));
         try (Stream<Path> files = Files.walk(CHART)) {
             Path copy = Files.createTempDirectory(Path.of("target"), "chart");
             for (Path each : files.filter(Files::isRegularFile).toList()) {
                 Path to = copy.resolve(CHART.relativize(each));
                 Files.createDirectories(to.getParent());
-                Files.writeString(to, Files.readString(each).replace("(lookup ", "(dict "));
+                Files.writeString(to, Files.readString(each).replaceAll(LOOKUP, found));
             }
             return copy;
         } catch (IOException e) {
@@ -52,8 +56,23 @@ record HelmRelease(List<JsonNode> objects, String notes) {
      * @param changes as for {@code --set}
      */
     static HelmRelease of(String file, String... changes) {
-        var template = new Helm(OFFLINE).template().withName("shop").withNamespace("prod");
-        var install = new Helm(OFFLINE)
+        return render(OFFLINE, file, changes);
+    }
+
+    /** Renders an upgrade. @param pods a letter for each pod of the running release: R if it is ready */
+    static HelmRelease over(String pods, String... changes) {
+        Map<String, Object> objects = new HashMap<>();
+        objects.put("StatefulSet/shop-leveret", Map.of("spec", Map.of("replicas", pods.length())));
+        for (int i = 0; i < pods.length(); i++) {
+            var condition = Map.of("type", "Ready", "status", pods.charAt(i) == 'R' ? "True" : "False");
+            objects.put("Pod/shop-leveret-" + i, Map.of("status", Map.of("conditions", List.of(condition))));
+        }
+        return render(withLookupsIn(objects), "", changes);
+    }
+
+    private static HelmRelease render(Path chart, String file, String... changes) {
+        var template = new Helm(chart).template().withName("shop").withNamespace("prod");
+        var install = new Helm(chart)
                 .install()
                 .withName("shop")
                 .withNamespace("prod")
