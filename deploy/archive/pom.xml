@@ -10,10 +10,11 @@
   </parent>
   <artifactId>archive</artifactId>
   <packaging>pom</packaging>
-  <description>The archive of docs/install/archive.md, and the tree of files from which the Debian package and the RPM are made.</description>
+  <description>The archive of docs/install/archive.md, and the files from which the Debian package and the RPM are made.</description>
   <properties>
     <top>${project.basedir}/../..</top>
     <legal>${project.build.directory}/legal</legal>
+    <manual>${project.build.directory}/manual</manual>
   </properties>
   <dependencies>
     <dependency><groupId>io.leveret</groupId><artifactId>node-service</artifactId><version>${project.version}</version></dependency>
@@ -73,6 +74,25 @@
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <outputDirectory>${legal}/licenses</outputDirectory>
               <silent>true</silent>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>manual</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${project.basedir}/src/Manual.java"/><arg value="${top}"/><arg value="${manual}"/>
+                </exec>
+              </target>
             </configuration>
           </execution>
         </executions>

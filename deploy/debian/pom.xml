@@ -59,7 +59,7 @@
                   <mapper><type>perm</type><prefix>/etc/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${top}/docs</src><includes>**/*.md</includes>
+                  <type>directory</type><src>${top}/deploy/archive/target/manual/package</src>
                   <mapper><type>perm</type><prefix>/usr/share/doc/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>

@@ -65,7 +65,7 @@
             <entry><name>/etc/leveret</name><collect><from>${top}/deploy/linux/etc</from></collect></entry>
             <entry><name>/usr/lib/systemd/system</name><collect><from>${top}/deploy/linux/systemd</from></collect></entry>
             <entry><name>/usr/share/doc/leveret</name><directory>true</directory></entry>
-            <entry><name>/usr/share/doc/leveret</name><collect><from>${top}/docs</from></collect></entry>
+            <entry><name>/usr/share/doc/leveret</name><collect><from>${top}/deploy/archive/target/manual/package</from></collect></entry>
             <entry><name>/usr/share/doc/leveret/LICENSE</name><file>${top}/LICENSE</file><license>true</license></entry>
             <entry><name>/usr/share/doc/leveret/configuration.md</name><linkTo>reference/configuration.md</linkTo></entry>
             <entry><name>/usr/share/bash-completion/completions/leveretctl</name><file>${top}/deploy/completion/leveretctl.bash</file></entry>

@@ -7,12 +7,18 @@
     <fileSet>
       <directory>${top}</directory>
       <includes>
-        <include>LICENSE</include><include>*.md</include><include>docs/**</include><include>bin/windows/*</include>
+        <include>LICENSE</include><include>bin/windows/*</include>
         <include>deploy/completion/*</include><include>deploy/grafana/**</include><include>deploy/haproxy/*</include>
         <include>deploy/prometheus/*</include>
       </includes>
       <outputDirectory>.</outputDirectory><fileMode>0644</fileMode>
     </fileSet>
+    <fileSet><directory>${manual}/archive</directory><outputDirectory>.</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet>
+      <directory>${project.basedir}</directory><includes><include>etc/*</include><include>systemd/**</include></includes>
+      <outputDirectory>.</outputDirectory><fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet><directory>${top}/deploy/linux/systemd</directory><outputDirectory>systemd</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet>
       <directory>${top}/bin</directory><includes><include>rabbitmq*</include></includes>
       <outputDirectory>bin</outputDirectory><fileMode>0755</fileMode>

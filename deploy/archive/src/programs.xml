@@ -15,6 +15,7 @@
       <outputDirectory>bin</outputDirectory><fileMode>0755</fileMode>
     </file>
     <file><source>${top}/bin/java-env</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode></file>
+    <file><source>${top}/bin/settings-env</source><outputDirectory>bin</outputDirectory><fileMode>0644</fileMode></file>
   </files>
   <fileSets>
     <fileSet>

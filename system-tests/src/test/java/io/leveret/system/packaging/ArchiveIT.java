@@ -9,7 +9,14 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Requirement;
 import io.leveret.system.harness.Schedule;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +32,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class ArchiveIT {
     private static final int MESSAGES = 100;
     private static final int HEARTBEAT = 17;
+    private static final Pattern LINK = Pattern.compile("]\\(([^)\\s:#]+)[)#]");
     private static final String SETTINGS =
             "LEVERET_HEARTBEAT=" + HEARTBEAT + " LEVERET_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1' ";
 
@@ -48,9 +56,9 @@ class ArchiveIT {
 
     @Test
     void theArchiveNeedsOnlyJava() throws Exception {
-        machine.asRoot("install -m 644 '" + Cluster.HOME + "'/deploy/archive/target/leveret-*.tar.gz leveret.tar.gz");
-        machine.shell("tar -xzf leveret.tar.gz; mv leveret-* archive");
+        unpack("archive");
 
+        assertThat(deadLinks("archive")).isEmpty();
         assertThat(machine.shell("cat archive/legal/THIRD-PARTY.txt archive/LICENSE"))
                 .contains("hazelcast", "Apache License");
         assertThat(machine.shell("cat archive/legal/sbom.cdx.json"))
@@ -60,6 +68,61 @@ class ArchiveIT {
         assertThat(machine.shell("archive/bin/leveret --version").strip()).matches("\\d+\\.\\d+\\.\\d+.*");
         assertThat(machine.asRoot("archive/bin/rabbitmqadmin --version")).contains("Leveret");
         failOver(script -> machine.shell("export LEVERET_DATA=data PATH=$PWD/archive/bin:$PATH; " + script), "archive");
+    }
+
+    /** Each script is a new shell without variables. */
+    @Test
+    void nodeAndCommandsReadTheSettingsFile() throws Exception {
+        unpack("mq");
+        machine.shell("""
+                cp mq/etc/leveret.env.example mq/etc/leveret.env
+                cat >>mq/etc/leveret.env <<'END'
+                LEVERET_NODE_NAME=shop@localhost LEVERET_CLUSTER_INTERFACE=127.0.0.1 LEVERET_INITIAL_MEMBERS=shop@localhost=127.0.0.1
+                LEVERET_DATA="$HOME/mq data" LEVERET_SECRET='a secret with $paces' LEVERET_DEFAULT_PASS=clover
+                LEVERET_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1' LEVERET_DISK_FREE_LIMIT=50MB
+                END""");
+        try {
+            machine.shell("""
+                    $(sed -n 's,^ExecStart=/opt/leveret,mq,p' mq/systemd/leveret.service.d/archive.conf) >node.log 2>&1 &
+                    echo $! >node.pid""");
+            machine.shell("mq/bin/rabbitmqctl await_startup --timeout 300 || { cat node.log; exit 1; }");
+
+            assertThat(machine.shell("mq/bin/rabbitmqctl authenticate_user admin clover; mq/bin/rabbitmqctl status"))
+                    .contains("shop@localhost");
+            assertThat(machine.shell("LEVERET_SECRET='the environment wins' mq/bin/rabbitmqctl status || echo refused"))
+                    .contains("refused");
+            assertThat(machine.shell("LEVERET_ENV_FILE=typo mq/bin/rabbitmqctl status || echo status $?"))
+                    .contains("cannot read typo", "status 78");
+        } finally {
+            machine.shell(
+                    "pid=$(cat node.pid); kill -KILL $pid; while grep -qs java /proc/$pid/cmdline; do sleep 1; done");
+        }
+    }
+
+    private static void unpack(String folder) throws Exception {
+        machine.asRoot("install -m 644 '" + Cluster.HOME + "'/deploy/archive/target/leveret-*.tar.gz leveret.tar.gz");
+        machine.shell("tar -xzf leveret.tar.gz; mv leveret-* " + folder);
+    }
+
+    /** The links of all pages below a folder that lead to no file in it. */
+    private static List<String> deadLinks(String folder) throws IOException {
+        Path top = machine.home().resolve(folder);
+        List<String> dead = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(top)) {
+            List<Path> pages = files.filter(each -> each.toString().endsWith(".md")
+                            && !Files.isSymbolicLink(each)
+                            && !each.startsWith(top.resolve("legal")))
+                    .toList();
+            assertThat(pages).anyMatch(each -> each.endsWith("install/archive.md"));
+            for (Path page : pages) {
+                LINK.matcher(Files.readString(page))
+                        .results()
+                        .map(link -> page.resolveSibling(link.group(1)).normalize())
+                        .filter(target -> !target.startsWith(top) || !Files.exists(target))
+                        .forEach(target -> dead.add(top.relativize(page) + ": " + top.relativize(target)));
+            }
+        }
+        return dead;
     }
 
     /** The files belong to root, as after an installation. */
@@ -72,6 +135,8 @@ class ArchiveIT {
         assertThat(machine.asRoot("mkdir deb; dpkg-deb -x '" + Cluster.HOME + "/deploy/debian/target/leveret.deb' deb;"
                         + " for each in usr/share/leveret etc; do diff -r {deb,rpm}/$each; done"))
                 .isEmpty();
+        assertThat(deadLinks("deb/usr/share/doc/leveret")).isEmpty();
+        assertThat(deadLinks("rpm/usr/share/doc/leveret")).isEmpty();
         // With the data of the other test, the slow preparation happens once.
         failOver(
                 script ->

@@ -3,13 +3,14 @@ package io.leveret.system.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.Cluster;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Installs, upgrades and removes the Debian package and the RPM in a container with Debian. */
+/** Installs, upgrades and removes the Debian package and the RPM in a container with Debian, and runs the archive there. */
 @Tag("long")
 @Tag("containers")
 class DebianIT {
@@ -96,6 +97,36 @@ class DebianIT {
                 "rpm --erase leveret; test -s /etc/leveret/secret -a -d /var/lib/leveret/node -a ! -e /usr/share/leveret");
         assertThat(shell("pgrep -u leveret || command -v rabbitmqctl || echo gone"))
                 .isEqualTo("gone");
+    }
+
+    /** The steps of docs/install/archive.md, for one machine. */
+    @Test
+    void systemdRunsTheArchive() throws Exception {
+        boot(BOOT);
+        engine.await("systemd runs").untilAsserted(() -> shell("systemctl is-active basic.target"));
+        engine.run(
+                Map.of(),
+                "sh",
+                "-c",
+                "docker cp \"$0\"/deploy/archive/target/leveret-*.tar.gz " + MACHINE + ":/leveret.tar.gz",
+                Cluster.HOME.toString());
+
+        shell("""
+                tar -xzf /leveret.tar.gz -C /opt && ln -s /opt/leveret-* /opt/leveret && cd /opt/leveret
+                useradd --system --user-group --create-home --home-dir /var/lib/leveret leveret
+                install -m 640 -g leveret etc/leveret.env.example etc/leveret.env
+                sed -i -e 's/,rabbit@mq2.*//; s/mq1/machine/g' -e '/SECRET=\\|PASS=/s/$/three-hares-one-field/' etc/leveret.env
+                cp -r systemd/* /etc/systemd/system
+                systemctl enable --now leveret leveret-admin""");
+
+        assertThat(shell("/opt/leveret/bin/rabbitmqctl status")).contains("rabbit@" + MACHINE);
+        engine.await("the admin answers")
+                .untilAsserted(() -> shell("curl -fsS -u admin:three-hares-one-field localhost:15672/api/nodes"));
+        assertThat(shell("ps -o user= -C java")).isEqualTo("leveret\nleveret");
+        assertThat(shell("runuser -u nobody /opt/leveret/bin/rabbitmqctl status 2>&1 || true"))
+                .contains("cannot read /opt/leveret-");
+        assertThat(shell("systemctl stop leveret leveret-admin; systemctl is-failed leveret leveret-admin || true"))
+                .isEqualTo("inactive\ninactive");
     }
 
     @Test

@@ -1,0 +1,93 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Copies the manual so that its links work without a checkout: {@code java Manual.java CHECKOUT FOLDER}. Each file that a page links
+ * to comes along under {@code source}. A link to a directory of the checkout becomes text, because that may hold build output.
+ */
+public final class Manual {
+    private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\(([^)\\s:#]+)(#[^)\\s]*)?\\)");
+    private static final Path DOCS = Path.of("docs");
+
+    private final Path checkout;
+    private final UnaryOperator<Path> place;
+    private final Deque<Path> pending = new ArrayDeque<>();
+
+    /** @param place where the copy of a file goes, given its path in the checkout */
+    private Manual(Path checkout, UnaryOperator<Path> place) {
+        this.checkout = checkout;
+        this.place = place;
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        Path checkout = Path.of(arguments[0]).toAbsolutePath().normalize();
+        Path archive = Path.of(arguments[1], "archive");
+        Path packaged = Path.of(arguments[1], "package");
+        new Manual(checkout, file -> file.startsWith(DOCS) || file.getNameCount() == 1
+                        ? archive.resolve(file)
+                        : archive.resolve("docs/source").resolve(file))
+                .copy();
+        new Manual(checkout, file -> file.startsWith(DOCS)
+                        ? packaged.resolve(DOCS.relativize(file))
+                        : packaged.resolve("source").resolve(file))
+                .copy();
+    }
+
+    private void copy() throws IOException {
+        try (Stream<Path> docs = Files.walk(checkout.resolve(DOCS));
+                Stream<Path> top = Files.list(checkout)) {
+            Stream.concat(docs.filter(Files::isRegularFile), top.filter(Manual::isPage))
+                    .map(checkout::relativize)
+                    .forEach(pending::add);
+        }
+        Set<Path> copied = new HashSet<>();
+        while (!pending.isEmpty()) {
+            Path file = pending.remove();
+            if (copied.add(file)) {
+                copy(file);
+            }
+        }
+    }
+
+    private void copy(Path file) throws IOException {
+        Path to = place.apply(file);
+        Files.createDirectories(to.getParent());
+        if (isPage(file)) {
+            Matcher links = LINK.matcher(Files.readString(checkout.resolve(file)));
+            Files.writeString(to, links.replaceAll(link -> Matcher.quoteReplacement(follow(file, link))));
+        } else {
+            Files.copy(checkout.resolve(file), to);
+        }
+    }
+
+    /** The link as the copy of the page has it. */
+    private String follow(Path page, MatchResult link) {
+        Path target = page.resolveSibling(link.group(2)).normalize();
+        if (Files.isRegularFile(checkout.resolve(target))) {
+            pending.add(target);
+        } else if (!target.startsWith(DOCS)) {
+            String path = slashes(target);
+            return (link.group(1).equals(path) ? "" : link.group(1) + " in ") + "`" + path + "` of the repository";
+        }
+        Path relative = place.apply(page).getParent().relativize(place.apply(target));
+        return "[%s](%s%s)".formatted(link.group(1), slashes(relative), link.group(3) == null ? "" : link.group(3));
+    }
+
+    private static String slashes(Path path) {
+        return path.toString().replace('\\', '/');
+    }
+
+    private static boolean isPage(Path file) {
+        return file.toString().endsWith(".md");
+    }
+}
