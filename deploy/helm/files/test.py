@@ -15,6 +15,9 @@ def ask(*words: str) -> Any:
 
 def problems(expected: dict[str, Any]) -> Iterator[str]:
     status = ask("cluster_status")
+    if "running_nodes" not in status:
+        yield f"the node of the first pod is not serving: {json.dumps(status)}"
+        return
     for node in expected["nodes"]:
         if node not in status["running_nodes"]:
             yield f"{node} is not running in the cluster"
