@@ -64,7 +64,8 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(List.of("early_failover", "replica_placement", "replication_history", "standby_verify"));
+        goForthAndBackUnderLoad(
+                List.of("early_failover", "replica_placement", "replication_history", "standby_verify"));
     }
 
     @Test
