@@ -128,15 +128,19 @@ final class ClassicFormat {
         }
     }
 
-    /** A tuple of numbers is an IP address. */
+    /** A tuple of numbers is an IP address, also inside another tuple, where a port follows it. */
     private static String joined(List<ErlangTerm> elements) {
-        Stream<String> words = elements.stream().map(ErlangTerm::word);
+        Stream<String> words = elements.stream().map(ClassicFormat::part);
         if (!elements.stream().allMatch(Digits.class::isInstance)) {
             return words.collect(Collectors.joining(":"));
         }
         return elements.size() == IPV6_GROUPS
                 ? words.map(each -> Integer.toHexString(Integer.parseInt(each))).collect(Collectors.joining(":"))
                 : words.collect(Collectors.joining("."));
+    }
+
+    private static String part(ErlangTerm term) {
+        return term instanceof Tuple tuple ? joined(tuple.elements()) : term.word();
     }
 
     private void addList(String place, String key, List<ErlangTerm> elements) {

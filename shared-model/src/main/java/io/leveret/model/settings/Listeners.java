@@ -61,6 +61,7 @@ final class Listeners {
         amqpTls();
         adminTls();
         metrics();
+        warnOfWiderMetricsPort();
     }
 
     /** A node opens its port with TLS when it has a certificate. RabbitMQ needs a listener, too. */
@@ -115,6 +116,37 @@ final class Listeners {
             String usual = own("LEVERET_BIND");
             variables.putIfAbsent(METRICS_TLS_BIND, usual == null ? "0.0.0.0" : usual);
         }
+    }
+
+    /** Somebody who binds one metrics port to an address hardly expects the other one on all addresses. */
+    private void warnOfWiderMetricsPort() {
+        if (own(METRICS_BIND) != null || !isWildcard(effective("LEVERET_BIND", "0.0.0.0"))) {
+            return;
+        }
+        boolean isTlsOpen = !effective("LEVERET_METRICS_TLS_PORT", NONE).equals(NONE);
+        String plainPort = effective("LEVERET_METRICS_PORT", isTlsOpen ? NONE : "15692");
+        if (settings.has("prometheus.ssl.port") && isTlsOpen && own(METRICS_TLS_BIND) == null) {
+            warnIfOnly("prometheus.tcp.ip", "prometheus.ssl.ip", "HTTPS");
+        }
+        if (!plainPort.equals(NONE)) {
+            warnIfOnly("prometheus.ssl.ip", "prometheus.tcp.ip", "HTTP");
+        }
+    }
+
+    private void warnIfOnly(String key, String other, String protocol) {
+        Setting address = settings.get(key);
+        if (address != null && !isWildcard(address.value()) && !settings.has(other)) {
+            remarks.warn(address, "the " + protocol + " metrics port is open on all addresses. Set " + other + ", too");
+        }
+    }
+
+    private static boolean isWildcard(String address) {
+        return address.matches("[0.:]+");
+    }
+
+    private String effective(String variable, String otherwise) {
+        String value = own(variable);
+        return value == null ? variables.getOrDefault(variable, otherwise) : value;
     }
 
     /** The metrics need no login, and in RabbitMQ only their plugin opens the port. */

@@ -63,6 +63,7 @@ final class Variables {
         listener();
         definitions();
         tls();
+        optionalClientCertificate();
     }
 
     private @Nullable String content(String name, String file) {
@@ -124,12 +125,20 @@ final class Variables {
         if (port == null && address == null) {
             return;
         }
-        String name = port == null ? "RABBITMQ_NODE_IP_ADDRESS" : "RABBITMQ_NODE_PORT";
-        if (settings.hasAny("listeners.tcp")) {
-            remarks.withoutEffect(new Setting(name, name, ""), "listeners.tcp takes precedence");
-        } else {
-            String prefix = address == null || address.equals("auto") ? "" : address + ":";
+        String portName = given("RABBITMQ_NODE_PORT") == null ? "RABBITMQ_NODE_PORT_NUMBER" : "RABBITMQ_NODE_PORT";
+        String prefix = address == null || address.equals("auto") ? "" : address + ":";
+        if (!settings.hasAny("listeners.tcp")) {
+            String name = port == null ? "RABBITMQ_NODE_IP_ADDRESS" : portName;
             put(name, "listeners.tcp.default", prefix + (port == null ? "5672" : port));
+            return;
+        }
+        if (port != null) {
+            remarks.withoutEffect(new Setting(portName, portName, ""), "listeners.tcp takes precedence");
+        }
+        if (!prefix.isEmpty()) {
+            String warning = "RABBITMQ_NODE_IP_ADDRESS: ignored, because listeners.tcp takes precedence."
+                    + " A port without an address there defaults to all addresses: write " + prefix + "PORT";
+            remarks.warnings().add(warning);
         }
     }
 
@@ -148,6 +157,14 @@ final class Variables {
             if (!settings.hasAny("listeners.ssl")) {
                 put("RABBITMQ_SSL_CERTFILE", "listeners.ssl.default", "5671");
             }
+        }
+    }
+
+    /** Of the images of RabbitMQ 3.13, only Bitnami's reads this variable, and it demands no certificate by default. */
+    private void optionalClientCertificate() {
+        String key = "ssl_options.fail_if_no_peer_cert";
+        if (first("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {
+            put("RABBITMQ_SSL_VERIFY", key, "false");
         }
     }
 

@@ -56,6 +56,9 @@ class ListenersTest {
             [{kernel, [{inet_dist_use_interface, {0,0,0,0}}]}]. | '' | CLUSTER_INTERFACE | mq1
             [{kernel, [{inet_dist_use_interface, {0,0,0,0,0,0,0,0}}]}]. | '' | CLUSTER_INTERFACE | mq1
             [{kernel, [{inet_dist_use_interface, {64768,0,0,0,0,0,0,17}}]}]. | '' | CLUSTER_INTERFACE | fd00:0:0:0:0:0:0:11
+            [{rabbit, [{tcp_listeners, [{{127,0,0,1}, 5672}]}]}]. | '' | AMQP_PORT | 127.0.0.1:5672
+            listeners.ssl.1 = 5671 | RABBITMQ_SSL_VERIFY=verify_peer | TLS_FAIL_IF_NO_PEER_CERT | false
+            listeners.ssl.1 = 5671;ssl_options.fail_if_no_peer_cert = true | RABBITMQ_SSL_VERIFY=verify_peer | TLS_FAIL_IF_NO_PEER_CERT | true
             proxy_protocol = true | '' | PROXY_PROTOCOL | true
             """)
     void aFileAndAVariableDecideTogether(String file, String variable, String result, String expected)
@@ -69,6 +72,30 @@ class ListenersTest {
                 .singleElement()
                 .asString()
                 .contains("RABBITMQ_NODE_PORT (listeners.tcp takes precedence)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listeners.tcp.default = 5672 | RABBITMQ_NODE_IP_ADDRESS=127.0.0.1 | all addresses: write 127.0.0.1:PORT
+            listeners.tcp.default = 5672 | RABBITMQ_NODE_PORT_NUMBER=5673 | RABBITMQ_NODE_PORT_NUMBER (listeners.tcp
+            prometheus.tcp.ip = 127.0.0.1;prometheus.ssl.port = 15691 | '' | all addresses. Set prometheus.ssl.ip
+            prometheus.ssl.ip = 127.0.0.1 | '' | all addresses. Set prometheus.tcp.ip
+            prometheus.ssl.ip = 127.0.0.1;prometheus.ssl.port = 15691;prometheus.tcp.port = 15692 | '' | Set prometheus.tcp.ip
+            """)
+    void aSettingThatMissesItsPortIsNamedInTheLog(String file, String variable, String expected) throws IOException {
+        assertThat(read(file, variable).remarks()).singleElement().asString().contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            prometheus.tcp.ip = 127.0.0.1 | ''
+            prometheus.ssl.ip = 127.0.0.1;prometheus.ssl.port = 15691 | ''
+            prometheus.tcp.ip = 0.0.0.0;prometheus.ssl.port = 15691 | ''
+            prometheus.tcp.ip = 127.0.0.1;prometheus.ssl.port = 15691;prometheus.ssl.ip = 0.0.0.0 | ''
+            prometheus.tcp.ip = 127.0.0.1;prometheus.ssl.port = 15691 | LEVERET_BIND=127.0.0.1
+            """)
+    void metricsPortsThatOpenAsWrittenGetNoWarning(String file, String variable) throws IOException {
+        assertThat(read(file, variable).remarks()).isEmpty();
     }
 
     @Test
