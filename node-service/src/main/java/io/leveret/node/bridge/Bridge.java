@@ -5,6 +5,8 @@ import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.Containment;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +38,7 @@ final class Bridge implements BridgeRun.Owner {
     private final Runnable whenDone;
     private final BlockingThread thread;
     private final BridgeProgress progress;
+    private final Set<String> warnings = new HashSet<>();
     /** Written by the thread of this bridge. */
     private volatile @Nullable BridgeRun run;
 
@@ -175,6 +178,13 @@ final class Bridge implements BridgeRun.Owner {
         BridgeRun current = run;
         if (current != null) {
             failed(current, Containment.reason(cause));
+        }
+    }
+
+    @Override
+    public void warnOnce(String fault) {
+        if (warnings.add(fault)) {
+            LOG.warn("{}: {}", plan.shown(), fault);
         }
     }
 

@@ -43,6 +43,9 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
         /** The same object for all runs, because the target queue keeps it. Any thread. */
         Runnable whenConsumersLeave();
 
+        /** Logs a fault of the URIs, unless an earlier run had the same. */
+        void warnOnce(String fault);
+
         /** Closes the run, unless that has happened. */
         void failed(BridgeRun failed, String reason);
 
@@ -166,7 +169,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Ends
             return null;
         }
         String fault = String.join("; ", faults);
-        LOG.warn("{}: {}", plan().shown(), fault);
+        owner.warnOnce(fault);
         return fault;
     }
 

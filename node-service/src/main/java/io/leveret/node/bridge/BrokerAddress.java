@@ -117,7 +117,7 @@ public record BrokerAddress(
                 .filter(BrokerAddress::isUnverified)
                 .findFirst()
                 .map(each -> "the TLS certificate of " + each.shown()
-                        + " is not verified. Add cacertfile or verify=verify_peer to the URI");
+                        + " is not verified. Set verify=verify_peer in the URI, and cacertfile for a private CA");
     }
 
     private boolean isUnverified() {

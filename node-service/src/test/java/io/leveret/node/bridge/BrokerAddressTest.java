@@ -7,6 +7,7 @@ import io.leveret.node.amqp.client.ClientSettings;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
 import io.leveret.node.tls.ClientTls;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,5 +119,14 @@ class BrokerAddressTest {
                 .containsOnly(word);
         assertThat(address.shown()).isEqualTo("amqps://[::1]/my " + word);
         assertThat(client.vhost()).isEqualTo("my " + word);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?verify=verify_none", "?verify=verify_none&cacertfile=/ca.pem"})
+    void theAdviceForAnUnverifiedLinkHoldsWithEveryQuery(String query) throws Exception {
+        BrokerAddress address = BrokerAddress.parse("amqps://mq1" + query);
+
+        String advice = BrokerAddress.unverified(Stream.of(address)).orElseThrow();
+        assertThat(advice).contains("Set verify=verify_peer in the URI");
     }
 }
