@@ -44,10 +44,10 @@ public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
     private static final long ROUND_MILLIS = 200;
     private static final int ID_BYTES = 16;
-    private static final String ONE_AT_A_TIME =
-            "a new cluster forms only when its nodes run at the same time. If your tool"
-                    + " starts one host at a time and waits for it, as kolla-ansible does, list only the first node in"
-                    + " cluster_formation.classic_config.nodes on all hosts: see docs/operating/clustering.md";
+    private static final String ONE_AT_A_TIME = "if this cluster has run before, start its other nodes and keep the"
+            + " settings, or this node may form a second cluster. Only for a cluster that has never run: if your tool"
+            + " starts one host at a time and waits for it, as kolla-ansible does, let the first node form the cluster"
+            + " alone. See docs/operating/clustering.md for the setting of each peer discovery method";
 
     private final NodeConfig config;
     private final MemberFiles files;

@@ -33,7 +33,7 @@ class FirstStartAdviceIT {
     void ifTheOtherHostsStartOnlyAfterIt() throws Exception {
         try (Machine machine = new Machine("one-at-a-time")) {
             machine.startNode(settings(Machine.ADDRESS));
-            machine.awaitLog("node", "list only the first node in cluster_formation.classic_config.nodes");
+            machine.awaitLog("node", "Only for a cluster that has never run: if your tool starts one host at a time");
         }
     }
 }
