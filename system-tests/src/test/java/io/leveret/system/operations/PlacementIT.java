@@ -55,10 +55,7 @@ class PlacementIT {
 
         assertThat(rebalance.code()).as(rebalance.err()).isZero();
         assertThat(rebalance.out()).contains("Moved 8 of 8 replicas");
-        assertThat(cluster.get("/api/nodes").valueStream()).allSatisfy(node -> {
-            assertThat(node.path("leaders").asInt()).isEqualTo(4);
-            assertThat(node.path("mirrors").asInt()).isEqualTo(4);
-        });
+        await().untilAsserted(this::assertEven);
         assertThat(cluster.ctl(1, "rebalance", "--cancel").out()).contains("No replica is moving");
         assertWhole();
     }
@@ -74,6 +71,13 @@ class PlacementIT {
         await().untilAsserted(() -> assertThat(cluster.get("/api/queues").valueStream())
                 .allMatch(queue -> queue.path("replication").path("replicas").size() == 2));
         assertWhole();
+    }
+
+    private void assertEven() throws Exception {
+        assertThat(cluster.get("/api/nodes").valueStream()).allSatisfy(node -> {
+            assertThat(node.path("leaders").asInt()).isEqualTo(4);
+            assertThat(node.path("mirrors").asInt()).isEqualTo(4);
+        });
     }
 
     private void assertWhole() throws Exception {

@@ -89,7 +89,7 @@ class ActionPagesIT {
     }
 
     @Test
-    void aQueueMovesToANodeAndLeavesWhenThatIsDrained() throws Exception {
+    void aLeaderMovesToANodeAndLeavesWhenThatIsDrained() throws Exception {
         String queue = "/api/queues/%2F/chore.led";
         cluster.api("PUT", queue, "{\"durable\":true,\"node\":\"rabbit1@localhost\"}");
         cluster.awaitInSync("chore.led", 2);

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The order of steps: first add missing replicas. Then remove surplus ones, an in-sync replica only while more than
- * the wanted number are in sync. Then move the leader from an unwanted or draining node to a wanted mirror in sync.
+ * the wanted number are in sync, and a live one that has left the in-sync set only when all wanted ones are in it. Then
+ * move the leader from an unwanted or draining node to a wanted mirror in sync.
  * Nothing happens while the queue has no leader, or while the leader may not commit yet. Otherwise an empty new replica
  * could be the only one left to promote. But a queue that {@linkplain QueuePlacement#waitsInVain waits in vain} gets a
  * leader by force, as soon as all its replicas are live to be compared.
@@ -247,9 +248,10 @@ public final class MirrorPlacement {
             } else if (replicas.get(i).isInSync()) {
                 isSuperfluous = inSync > wish.copies();
             } else {
-                // One that is leaving has most messages, and is back in sync long before its successor.
-                isSuperfluous = !wish.leaving().contains(node)
-                        || wantedInSync == wish.nodes().size();
+                // One that was in sync, or is leaving, has most messages and is back long before its successor.
+                boolean mayReturn =
+                        replicas.get(i).leftAt() > 0 || wish.leaving().contains(node);
+                isSuperfluous = !mayReturn || wantedInSync == wish.nodes().size();
             }
             if (isSuperfluous) {
                 return node;

@@ -88,16 +88,27 @@ class MirrorPlacementTest {
     }
 
     @Test
-    void anUnsyncedOldMirrorIsRemovedAtOnceAndTheLeaderLater() {
+    void anOldMirrorThatHasLeftTheInSyncSetStaysUntilTheNewOnesAreInIt() {
         scene.declare("q", "AB");
         scene.shrink("q", "B");
         scene.policy(listed("CD"));
-        assertThat(scene.settle("q")).isEqualTo("+C +D -B");
-        assertThat(scene.shape("q")).isEqualTo("A*cd");
+        assertThat(scene.settle("q")).isEqualTo("+C +D");
+        assertThat(scene.shape("q")).isEqualTo("A*bcd");
         scene.join("q", "D");
         assertThat(scene.settle("q")).isEqualTo(">D");
         scene.join("q", "C");
-        assertThat(scene.settle("q")).isEqualTo("-A");
+        assertThat(scene.settle("q")).isEqualTo("-B -A");
+    }
+
+    @Test
+    void aLeaderThatPausesDuringAMigrationKeepsItsReplica() {
+        scene.declare("q", "AB");
+        scene.policy(listed("CD"));
+        scene.settle("q");
+        scene.apply(new ClusterCommand.TakeOver(Scene.n("A"), 1));
+        scene.open("q");
+        assertThat(scene.settle("q")).isEmpty();
+        assertThat(scene.shape("q")).isEqualTo("aB*cd");
     }
 
     @Test
@@ -300,7 +311,7 @@ class MirrorPlacementTest {
     }
 
     @Test
-    void anUnwantedQueueMovesToADrainedNodeIfThereIsNoOther() {
+    void anUnwantedLeaderMovesToADrainedNodeIfThereIsNoOther() {
         scene.declare("q", "AB");
         scene.drain("B", true);
         scene.policy(listed("B"));

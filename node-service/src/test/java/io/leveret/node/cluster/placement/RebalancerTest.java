@@ -221,6 +221,15 @@ class RebalancerTest {
     }
 
     @Test
+    void aLeaderThatPausesDuringAMoveKeepsItsReplica() {
+        stalled();
+        three.store.apply(new ClusterCommand.TakeOver(n("A"), 1));
+        three.pass(5);
+        assertThat(three.leaders()).containsExactly(0, 6, 0);
+        assertThat(three.replicas()).containsExactly(6, 6, 4);
+    }
+
+    @Test
     void aSecondRebalanceCompletesTheMovesOfTheFirst() {
         stalled();
         Rebalancing second = three.begin();

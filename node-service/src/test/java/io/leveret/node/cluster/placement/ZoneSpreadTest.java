@@ -94,6 +94,17 @@ class ZoneSpreadTest {
     }
 
     @Test
+    void aLeaderThatPausesDuringASpreadKeepsItsReplica() {
+        scene.policy(exactly(2));
+        scene.declare("q", "AB");
+        assertThat(scene.settle("q")).isEqualTo("+C");
+        scene.apply(new ClusterCommand.TakeOver(Scene.n("A"), 1));
+        scene.open("q");
+        assertThat(scene.settle("q")).isEmpty();
+        assertThat(scene.shape("q")).isEqualTo("aB*c");
+    }
+
+    @Test
     void nothingIsCopiedToADrainedNodeOrToOneWithoutAZone() {
         scene.policy(exactly(2));
         scene.declare("q", "AB");
