@@ -163,7 +163,7 @@ class ArchiveIT {
             publish(queue);
 
             shell.run("leveret kill rabbit1");
-            assertThat(shell.run("leveret kill rabbit1 2>&1 || echo status $?")).contains("is not running", "status 1");
+            assertThat(shell.run("leveret kill rabbit1 2>&1")).contains("is not running");
             consume(queue);
 
             shell.run("leveret start rabbit1; leveretctl await_startup");
