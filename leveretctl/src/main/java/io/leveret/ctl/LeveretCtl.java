@@ -100,7 +100,10 @@ public final class LeveretCtl {
             return 0;
         } catch (UsageFailure e) {
             printError(String.valueOf(e.getMessage()).replace("%s", program));
-            printError("Arguments given:\n\t" + String.join(" ", arguments));
+            // An expression may hold a password.
+            if (!name.equals("eval")) {
+                printError("Arguments given:\n\t" + String.join(" ", arguments));
+            }
             err.println("\nUsage\n\n" + verb.usageLine(program));
             return e.status();
         } catch (CtlFailure e) {

@@ -19,6 +19,9 @@ import tools.jackson.databind.JsonNode;
 final class MemberVerbs {
     private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
     private static final String ALREADY_MEMBER = "The node is already a member of this cluster";
+    private static final String NOT_STOPPED =
+            "Error: this command requires the 'rabbit' app to be stopped on the target node. "
+                    + "Stop it with '%s stop_app'.";
     private static final Option DISCARD =
             Option.flag("--force", "Deletes the messages that only this node has, instead of setting them aside");
 
@@ -38,7 +41,7 @@ final class MemberVerbs {
                 Verb.of(
                                 "join_cluster",
                                 Group.CLUSTER,
-                                "Resets the node, and joins the cluster of another node. A running broker is restarted for that",
+                                "Resets the node, and joins the cluster of another node. A running broker without queues is restarted",
                                 MemberVerbs::join)
                         .withArguments("<existing_cluster_member>")
                         .withOptions(
@@ -75,8 +78,7 @@ final class MemberVerbs {
     /** Fails in the words of RabbitMQ while the broker runs. */
     static void requireStopped(Call call) {
         if (!isStopped(call)) {
-            throw new UsageFailure("Error: this command requires the 'rabbit' app to be stopped on the target node. "
-                    + "Stop it with '%s stop_app'.");
+            throw new UsageFailure(NOT_STOPPED);
         }
     }
 
@@ -84,7 +86,7 @@ final class MemberVerbs {
         return HealthVerbs.state(call).equals("stopped");
     }
 
-    /** As in RabbitMQ 3.13, a broker that runs is stopped for the join, and started again. */
+    /** As in RabbitMQ 3.13, a broker that runs is stopped for the join, and started again: here only without queues. */
     private static void join(Call call) {
         boolean isStopped = isStopped(call);
         NodeAddress other = call.addressOf(call.argument(0));
@@ -99,6 +101,9 @@ final class MemberVerbs {
             joinWhileStopped(call, other);
         } else if (call.client().isRunning() && runsIn(call.client().get("/nodes"), other.node())) {
             call.print(ALREADY_MEMBER);
+        } else if (!call.client().isRunning() || hasQueues(call)) {
+            // The stop would drop transient messages, and a join in the wrong direction would reset a node in use.
+            throw new UsageFailure(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
             // A mistyped name must not cost the clients their connections.
             call.client().at(other).get("/node");
@@ -109,6 +114,10 @@ final class MemberVerbs {
                 ControlClient.accepted(call.client().ask("POST", "/node/process/start_app", null));
             }
         }
+    }
+
+    private static boolean hasQueues(Call call) {
+        return !call.client().get("/queues?disable_stats=true").isEmpty();
     }
 
     private static void joinWhileStopped(Call call, NodeAddress other) {

@@ -41,6 +41,10 @@ class EvalVerbsTest extends CtlTest {
         Run broken = checkLikePuppet("top\"secret");
         assertThat(broken.status()).isEqualTo(69);
         assertThat(broken.err()).doesNotContain("top", "secret");
+
+        Run misused = run("eval", "--bad", "f(\"hunter2\").");
+        assertThat(misused.status()).isEqualTo(64);
+        assertThat(misused.err()).doesNotContain("hunter2");
     }
 
     @ParameterizedTest

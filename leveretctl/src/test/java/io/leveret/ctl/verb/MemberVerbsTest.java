@@ -14,7 +14,7 @@ class MemberVerbsTest extends CtlTest {
     void aNodeThatRunsIsNotReset() {
         answers.put("GET /node/process", "200 {\"state\":\"paused\"}");
 
-        assertThat(List.of(run("reset"), run("force_reset")))
+        assertThat(List.of(run("reset"), run("force_reset"), run("join_cluster", "rabbit@mq2")))
                 .allMatch(each -> each.status() == 64 && each.err().contains("rabbitmqctl stop_app"));
         assertThat(requests).noneMatch(each -> each.startsWith("POST"));
     }
@@ -30,9 +30,23 @@ class MemberVerbsTest extends CtlTest {
     }
 
     @Test
+    void aRunningNodeWithQueuesIsNotStoppedForAJoin() {
+        answers.put("GET /node/process", "200 {\"state\":\"running\"}");
+        answers.put("GET /nodes", "200 []");
+        answers.put("GET /queues?disable_stats=true", "200 [{\"vhost\":\"/\",\"name\":\"q\"}]");
+
+        Run run = run("join_cluster", "rabbit@mq2");
+
+        assertThat(run.status()).isEqualTo(64);
+        assertThat(run.err()).contains("rabbitmqctl stop_app", "may have queues");
+        assertThat(requests).noneMatch(each -> each.startsWith("POST"));
+    }
+
+    @Test
     void aRunningNodeIsStoppedForAJoinAndStartedAgainAlsoIfThatFails() {
         answers.put("GET /node/process", "200 {\"state\":\"running\"}");
         answers.put("GET /nodes", "200 []");
+        answers.put("GET /queues?disable_stats=true", "200 []");
         answers.put("POST /node/process/stop_app", "204");
         answers.put("POST /node/process/start_app", "204");
         String members =
