@@ -22,9 +22,9 @@ COPY . .
 RUN $BUILD && deploy/docker/lay-out /layers && rm -rf ./*/target
 
 FROM eclipse-temurin:25-jre-noble
-# rabbitmqadmin needs Python.
-RUN command -v python3 \
- || { apt-get update && apt-get install --yes --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*; }
+# rabbitmqadmin needs Python. Health checks use curl or wget, which Temurin's images of Java 25 lack.
+RUN command -v python3 && command -v curl \
+ || { apt-get update && apt-get install --yes --no-install-recommends python3 curl wget && rm -rf /var/lib/apt/lists/*; }
 # The user and the folders are those of RabbitMQ's image, so that its volumes and mounts fit. Any user may write to the folders,
 # because some platforms choose the user themselves. The files in them are for their owner only.
 RUN groupadd --system --gid 999 rabbitmq \
