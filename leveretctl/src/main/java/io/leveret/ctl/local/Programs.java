@@ -51,7 +51,7 @@ record Programs(Path home, Path lib) {
                         "--destination",
                         folder));
         Path node = unpack("node-service", "node-", (jar, folder) -> {
-            out.println("preparing this build for fast starts, which takes up to a minute …");
+            out.println("preparing this build for fast starts, which takes a minute or two …");
             return List.of(script("prepare-node").toString(), jar, folder);
         });
         for (Path each : isInUse ? List.<Path>of() : ClusterFolder.entries(lib)) {
