@@ -39,11 +39,11 @@
               <compression>none</compression>
               <dataSet>
                 <data>
-                  <type>directory</type><src>${programs}</src><includes>bin/*</includes><excludes>bin/*.json</excludes>
+                  <type>directory</type><src>${programs}</src><includes>bin/*</includes>
                   <mapper><type>perm</type><prefix>/usr/share/leveret</prefix><filemode>755</filemode></mapper>
                 </data>
                 <data>
-                  <type>directory</type><src>${programs}</src><includes>*.jar,bin/*.json,leveretctl/**,legal/**</includes>
+                  <type>directory</type><src>${programs}</src><includes>*.jar,leveretctl/**,legal/**</includes>
                   <mapper><type>perm</type><prefix>/usr/share/leveret</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>

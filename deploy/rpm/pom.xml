@@ -52,7 +52,6 @@
               <rules>
                 <rule><when><type>file</type></when><mode>0644</mode></rule>
                 <rule><when><type>file</type><prefix>/usr/share/leveret/bin/</prefix></when><mode>0755</mode></rule>
-                <rule><when><type>file</type><suffix>.json</suffix></when><mode>0644</mode></rule>
                 <rule><when><type>file</type><prefix>/etc/</prefix></when><configuration>true</configuration><noreplace>true</noreplace></rule>
               </rules>
             </ruleset>
