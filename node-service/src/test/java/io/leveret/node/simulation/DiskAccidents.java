@@ -172,6 +172,7 @@ final class DiskAccidents {
         }
         if (command instanceof ClusterCommand.NodeBack back) {
             cluster.coverage.broughtBack++;
+            back.replicas().keySet().forEach(each -> cluster.ledger(each).broughtBack());
             // Its queue may have been deleted while the command was on its way.
             removed.addAll(back.replicas().values());
         }

@@ -64,6 +64,8 @@ final class Ledger {
 
     private final Map<Origin, Long> ackOnDisk = new HashMap<>();
     private boolean isSetBack;
+    private boolean hasThawed;
+    private boolean isBackAfterThaw;
     private final Map<Origin, List<Long>> deliveries = new HashMap<>();
     private final Map<ChannelKey, Long> highestDelivered = new HashMap<>();
 
@@ -148,6 +150,11 @@ final class Ledger {
         isSetBack = true;
     }
 
+    /** A node brings a replica that the metadata had given up. After a thaw, nobody recognises the duplicates in it. */
+    void broughtBack() {
+        isBackAfterThaw |= hasThawed;
+    }
+
     /** A returning node deletes an empty replica without a merge. */
     void discarded(ReplicaState empty) {
         ids.keySet().stream().filter(each -> isDropped(each, empty)).forEach(droppedEarlier::add);
@@ -155,6 +162,7 @@ final class Ledger {
 
     /** A leader appended an event. */
     void appended(ReplicaRecord.Event event) {
+        hasThawed |= event instanceof ReplicaRecord.Thaw;
         byte[] content = ReplicaRecordCodec.encode(event);
         byte[] before = events.putIfAbsent(event.id(), content);
         if (before != null) {
@@ -414,6 +422,9 @@ final class Ledger {
             return;
         }
         if (origin.isDeadLetter() && hasLossySource.test(origin)) {
+            return;
+        }
+        if (isBackAfterThaw && ids.get(origin).size() > 1) {
             return;
         }
         boolean isExcused = lossy.stream()
