@@ -104,6 +104,11 @@ final class Variables {
                 settings.clear("vm_memory_high_watermark");
                 put(name, "vm_memory_high_watermark." + (value.contains(".") ? "relative" : "absolute"), value);
             }
+            case "RABBITMQ_SSL_FAIL_IF_NO_PEER_CERT" ->
+                put(
+                        name,
+                        "ssl_options.fail_if_no_peer_cert",
+                        isYes(value) ? "true" : value.strip().matches("(?i)no|0") ? "false" : value);
             case "RABBITMQ_MANAGEMENT_ALLOW_WEB_ACCESS" -> {
                 if (isYes(value)) {
                     put(name, "loopback_users", "none");

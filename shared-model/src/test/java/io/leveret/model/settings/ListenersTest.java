@@ -58,6 +58,8 @@ class ListenersTest {
             [{kernel, [{inet_dist_use_interface, {64768,0,0,0,0,0,0,17}}]}]. | '' | CLUSTER_INTERFACE | fd00:0:0:0:0:0:0:11
             [{rabbit, [{tcp_listeners, [{{127,0,0,1}, 5672}]}]}]. | '' | AMQP_PORT | 127.0.0.1:5672
             listeners.ssl.1 = 5671 | RABBITMQ_SSL_VERIFY=verify_peer | TLS_FAIL_IF_NO_PEER_CERT | false
+            listeners.ssl.1 = 5671;ssl_options.verify = verify_peer | RABBITMQ_SSL_FAIL_IF_NO_PEER_CERT=yes | TLS_FAIL_IF_NO_PEER_CERT | true
+            listeners.ssl.1 = 5671;ssl_options.verify = verify_peer | RABBITMQ_SSL_FAIL_IF_NO_PEER_CERT=no | TLS_FAIL_IF_NO_PEER_CERT | false
             listeners.ssl.1 = 5671;ssl_options.fail_if_no_peer_cert = true | RABBITMQ_SSL_VERIFY=verify_peer | TLS_FAIL_IF_NO_PEER_CERT | true
             proxy_protocol = true | '' | PROXY_PROTOCOL | true
             """)
