@@ -8,7 +8,7 @@ data=$(mktemp -d)
 export PATH="$prefix/bin:$PATH" HOME="$data" ERL_EPMD_PORT=$((port + 11000)) ERL_EPMD_ADDRESS=127.0.0.1
 epmd &
 epmd=$!
-trap 'kill -9 $(cat "$data"/*.pid) $epmd || true; wait; rm -rf "$data"' EXIT
+trap 'kill -9 $(grep -h . "$data"/*.pid) $epmd || true; wait; rm -rf "$data"' EXIT
 trap exit INT TERM
 
 (umask 377 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/.erlang.cookie")
