@@ -29,7 +29,7 @@ from pika.adapters.asyncio_connection import AsyncioConnection
 import chart
 from compare import Cluster, Processes, confirm, cpu_micros, exclusive_queue, report, request
 
-COLD_SECONDS = 6
+COLD_SECONDS, STREAM_SECONDS = 6, 5
 BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
 # The clusters take their freezes side by side, so many seconds apart.
 STAGGER_SECONDS = 1
@@ -202,7 +202,7 @@ def warm(clusters: list[Cluster], class_path: str, options: argparse.Namespace) 
     for cluster in clusters:
         cpu_micros(cluster, class_path, options.warm_up)
     for cluster in clusters * options.rounds:
-        report("Warm: CPU per message", "µs", cluster, cpu_micros(cluster, class_path))
+        report("Warm: CPU per message", "µs", cluster, cpu_micros(cluster, class_path, STREAM_SECONDS))
 
 
 def many_queues(text: str, count: int) -> None:
