@@ -113,7 +113,7 @@ class ArchiveIT {
                             && !Files.isSymbolicLink(each)
                             && !each.startsWith(top.resolve("legal")))
                     .toList();
-            assertThat(pages).anyMatch(each -> each.endsWith("docs/install/archive.md"));
+            assertThat(pages).hasSizeGreaterThan(20);
             for (Path page : pages) {
                 LINK.matcher(Files.readString(page))
                         .results()
