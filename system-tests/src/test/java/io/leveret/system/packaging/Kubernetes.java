@@ -63,7 +63,7 @@ final class Kubernetes implements AutoCloseable {
             engine.docker("build", "--network", "none", "--tag", image, Cluster.HOME.toString());
             engine.docker(
                     "commit",
-                    engine.docker("create", "base", "sleep", "infinity").strip(),
+                    engine.docker("create", "base", "/bin/sleep", "infinity").strip(),
                     "pause:local");
             engine.docker("save", "--output", file.toString(), image, "pause:local");
             engine.tell("images");
