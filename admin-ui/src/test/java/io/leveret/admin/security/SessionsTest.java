@@ -24,7 +24,7 @@ class SessionsTest extends AdminTest {
     }
 
     private static void becomes(List<String> tags, List<String> vhosts, String stamp) {
-        NODE.shows(RIGHTS, new AuthenticatedUser("guest", tags, vhosts, stamp));
+        NODE.shows(RIGHTS, new AuthenticatedUser("guest", tags, vhosts, stamp, null));
     }
 
     @Test

@@ -11,6 +11,9 @@ public record Credentials(
         String username,
         String password,
         @JsonProperty("peer_host") String peerHost) {
+    /** The longest password or token, in bytes, by any protocol. */
+    public static final int SECRET_BYTES_MAX = 32 << 10;
+
     @Override
     public String toString() {
         return "Credentials[" + username + "]";

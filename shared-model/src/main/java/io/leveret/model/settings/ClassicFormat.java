@@ -1,5 +1,6 @@
 package io.leveret.model.settings;
 
+import java.util.Set;
 import io.leveret.model.settings.ErlangTerm.Atom;
 import io.leveret.model.settings.ErlangTerm.Digits;
 import io.leveret.model.settings.ErlangTerm.Sequence;
@@ -48,6 +49,14 @@ final class ClassicFormat {
             "default_permissions.1", "default_permissions.configure",
             "default_permissions.2", "default_permissions.write",
             "default_permissions.3", "default_permissions.read");
+
+    /** These have no form in {@code rabbitmq.conf}, and their value is the source of their term. */
+    private static final Set<String> TERMS = Set.of(
+            "auth_ldap.vhost_access_query",
+            "auth_ldap.resource_access_query",
+            "auth_ldap.topic_access_query",
+            "auth_ldap.tag_queries",
+            "auth_oauth2.scope_aliases");
 
     private static final int IPV6_GROUPS = 8;
 
@@ -103,7 +112,9 @@ final class ClassicFormat {
     }
 
     private void add(String place, String key, ErlangTerm value) {
-        if (value.isSimple()) {
+        if (TERMS.contains(key)) {
+            put(place, key, value.source());
+        } else if (value.isSimple()) {
             put(place, key, value.word());
         } else if (key.equals("shovel.shovels")) {
             put(place, key, ClassicShovels.json(value));

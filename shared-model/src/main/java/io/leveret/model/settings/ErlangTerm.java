@@ -1,9 +1,10 @@
 package io.leveret.model.settings;
 
+import java.util.stream.Collectors;
 import java.util.List;
 
 /** A term of Erlang, as far as configuration files have them. */
-sealed interface ErlangTerm {
+public sealed interface ErlangTerm {
     /** A word, such as {@code true} or {@code 'rabbit@node1'}. */
     record Atom(String name) implements ErlangTerm {}
 
@@ -16,8 +17,41 @@ sealed interface ErlangTerm {
     /** A tuple. @param line of its first character */
     record Tuple(List<ErlangTerm> elements, int line) implements ErlangTerm {}
 
-    /** A list. */
+    /** A list. A map is read as the list of its pairs. */
     record Sequence(List<ErlangTerm> elements) implements ErlangTerm {}
+
+    /**
+     * Reads what {@link #source} writes.
+     *
+     * @throws IllegalArgumentException when the text is not one term
+     */
+    static ErlangTerm parse(String source) {
+        try {
+            return ErlangTermReader.read(source.strip().replaceFirst("\\.$", "") + " .");
+        } catch (ErlangTermReader.NotATermException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** The term in Erlang's syntax, on one line and without a full stop. */
+    default String source() {
+        if (this instanceof Tuple tuple) {
+            return source("{", tuple.elements(), "}");
+        } else if (this instanceof Sequence list) {
+            return source("[", list.elements(), "]");
+        } else if (this instanceof Text) {
+            return quoted("\"");
+        }
+        return this instanceof Digits || word().matches("[a-z]\\w*") ? word() : quoted("'");
+    }
+
+    private static String source(String open, List<ErlangTerm> elements, String close) {
+        return elements.stream().map(ErlangTerm::source).collect(Collectors.joining(",", open, close));
+    }
+
+    private String quoted(String quote) {
+        return quote + word().replace("\\", "\\\\").replace(quote, "\\" + quote).replace("\n", "\\n") + quote;
+    }
 
     /** The text of a term without parts; for others an empty text. */
     default String word() {

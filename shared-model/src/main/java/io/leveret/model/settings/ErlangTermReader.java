@@ -6,7 +6,7 @@ import java.util.List;
 /** Parses one term of Erlang that ends with a full stop, as {@code rabbitmq.config} has it. */
 final class ErlangTermReader {
     private static final int DEPTH_MAX = 50;
-    private static final String DELIMITERS = "[]{}(),<>\"'%";
+    private static final String DELIMITERS = "[]{}(),<>\"'%=";
 
     private final String text;
     private int at;
@@ -59,7 +59,11 @@ final class ErlangTermReader {
                 return new ErlangTerm.Tuple(elements('}', depth), from);
             }
             case '"' -> {
-                return new ErlangTerm.Text(quoted('"'));
+                return new ErlangTerm.Text(string());
+            }
+            case '#' -> {
+                at++;
+                return map(depth);
             }
             case '\'' -> {
                 return new ErlangTerm.Atom(quoted('\''));
@@ -94,10 +98,42 @@ final class ErlangTermReader {
         expect('<');
         expect('<');
         skipSpace();
-        String value = peek() == '"' ? quoted('"') : "";
+        String value = string();
+        if (text.startsWith("/utf8", at)) {
+            at += "/utf8".length();
+        }
         expect('>');
         expect('>');
         return new ErlangTerm.Text(value);
+    }
+
+    private ErlangTerm map(int depth) throws NotATermException {
+        List<ErlangTerm> pairs = new ArrayList<>();
+        expect('{');
+        skipSpace();
+        while (peek() != '}') {
+            if (!pairs.isEmpty()) {
+                expect(',');
+            }
+            ErlangTerm key = term(depth + 1);
+            int from = line;
+            expect('=');
+            expect('>');
+            pairs.add(new ErlangTerm.Tuple(List.of(key, term(depth + 1)), from));
+            skipSpace();
+        }
+        at++;
+        return new ErlangTerm.Sequence(List.copyOf(pairs));
+    }
+
+    /** Adjacent strings are one. */
+    private String string() throws NotATermException {
+        StringBuilder value = new StringBuilder();
+        while (peek() == '"') {
+            value.append(quoted('"'));
+            skipSpace();
+        }
+        return value.toString();
     }
 
     private String quoted(char quote) throws NotATermException {

@@ -1,8 +1,15 @@
 package io.leveret.node.broker.auth;
 
+import java.util.Locale;
+
 /** The three things a user can be allowed to do with an exchange or a queue. */
-enum Permission {
+public enum Permission {
     CONFIGURE,
     WRITE,
-    READ
+    READ;
+
+    /** As RabbitMQ writes it. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 }

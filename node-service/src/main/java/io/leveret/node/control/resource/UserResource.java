@@ -91,7 +91,7 @@ public final class UserResource {
                 .filter(vhost -> image.permission(name, vhost) != null)
                 .map(VhostName::value)
                 .toList();
-        return Answer.of(new AuthenticatedUser(name.value(), user.tags(), vhosts, stamp(user)));
+        return Answer.of(new AuthenticatedUser(name.value(), user.tags(), vhosts, stamp(user), null));
     }
 
     /** A digest, because it says nothing about the password's hash. */

@@ -1,0 +1,24 @@
+package io.leveret.node.broker.auth;
+
+import io.leveret.model.UserName;
+import java.util.List;
+
+/**
+ * A user as a backend has accepted it. It is plain data, so that it can travel to another node in a ticket.
+ *
+ * @param expiresAtMillis since the epoch, or {@link #NEVER}
+ * @param state whatever else the backend needs for {@link AuthBackend#rights}. It may be secret, and is never printed.
+ */
+public record Account(UserName name, List<String> tags, long expiresAtMillis, List<String> state) {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    public Account {
+        tags = List.copyOf(tags);
+        state = List.copyOf(state);
+    }
+
+    @Override
+    public String toString() {
+        return "Account[" + name + "]";
+    }
+}

@@ -1,0 +1,22 @@
+package io.leveret.node.broker.auth;
+
+/**
+ * One entry of {@code auth_backends}.
+ *
+ * @param authn the name of the backend that checks the password
+ * @param authz that of the one that gives the rights
+ */
+public record ChainLink(String authn, String authz) {
+    public static final ChainLink INTERNAL = new ChainLink(AuthBackend.INTERNAL, AuthBackend.INTERNAL);
+
+    /** Reads what {@link #toString} writes. */
+    public static ChainLink parse(String text) {
+        int plus = text.indexOf('+');
+        return plus < 0 ? new ChainLink(text, text) : new ChainLink(text.substring(0, plus), text.substring(plus + 1));
+    }
+
+    @Override
+    public String toString() {
+        return authn.equals(authz) ? authn : authn + "+" + authz;
+    }
+}

@@ -1,0 +1,83 @@
+package io.leveret.node.config;
+
+import io.leveret.model.Values;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendSettings;
+import io.leveret.node.broker.auth.ChainLink;
+import io.leveret.node.broker.auth.ChainSettings;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Reads who may log in: the chain of authentication backends, their cache, and the loopback users. */
+final class AuthSettings {
+    private static final String CHAIN = "LEVERET_AUTH_BACKENDS";
+    private static final String CACHED = "LEVERET_AUTH_CACHE_BACKEND";
+    private static final String CACHE = "cache";
+
+    private AuthSettings() {}
+
+    static ChainSettings read(EnvironmentSettings settings) {
+        ChainLink behindCache = ChainLink.parse(settings.text(CACHED, AuthBackend.INTERNAL));
+        List<ChainLink> chain = new ArrayList<>();
+        Set<String> cached = new HashSet<>();
+        Map<String, BackendSettings> backends = new LinkedHashMap<>();
+        for (String each : settings.words(CHAIN, AuthBackend.INTERNAL)) {
+            ChainLink written = ChainLink.parse(each);
+            ChainLink link = new ChainLink(
+                    written.authn().equals(CACHE) ? behindCache.authn() : written.authn(),
+                    written.authz().equals(CACHE) ? behindCache.authz() : written.authz());
+            chain.add(link);
+            for (Map.Entry<String, String> role :
+                    List.of(Map.entry(written.authn(), link.authn()), Map.entry(written.authz(), link.authz()))) {
+                boolean isCached = role.getKey().equals(CACHE);
+                if (!role.getValue().equals(AuthBackend.INTERNAL)) {
+                    backends.computeIfAbsent(role.getValue(), name -> backend(name, isCached ? CACHED : CHAIN, settings));
+                }
+                if (isCached) {
+                    cached.add(role.getValue());
+                }
+            }
+        }
+        if (chain.isEmpty()) {
+            throw new ConfigException(CHAIN + " names no backend, so nobody could log in");
+        }
+        return new ChainSettings(
+                List.copyOf(chain),
+                backends,
+                Set.copyOf(cached),
+                settings.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
+                settings.flag("LEVERET_AUTH_CACHE_REFUSALS"),
+                settings.seconds("LEVERET_AUTH_EXPIRY_GRACE_SECONDS", 30, 0, 3_600),
+                loopbackUsers(settings));
+    }
+
+    private static BackendSettings backend(String name, String variable, EnvironmentSettings settings) {
+        return switch (name) {
+            default ->
+                throw new ConfigException(
+                        variable + ": " + Values.invalid("backend", name, "internal, ldap, http or oauth2"));
+        };
+    }
+
+    /**
+     * The users in the list, or none for {@code none}. {@code guest} is left out when that user may connect from
+     * anywhere.
+     */
+    private static Set<String> loopbackUsers(EnvironmentSettings settings) {
+        String list = settings.text("LEVERET_LOOPBACK_USERS", "guest");
+        Set<String> users = new HashSet<>();
+        if (!list.equals("none")) {
+            for (String each : list.split(",")) {
+                users.add(each.strip());
+            }
+        }
+        if (settings.flag("LEVERET_GUEST_REMOTE")) {
+            users.remove("guest");
+        }
+        return Set.copyOf(users);
+    }
+}
