@@ -43,6 +43,9 @@ public final class Cluster extends BrokerCluster {
     /** A setting for the name of the first node, for tools that know no other. */
     public static final String FIRST_NAME = "LEVERET_NODE_NAME";
 
+    /** A setting for a folder with RabbitMQ's files. The admin reads them, too. */
+    public static final String CONFIG_DIR = "LEVERET_CONFIG_DIR";
+
     private static @Nullable Cluster shared;
     private static @Nullable Thread sharing;
 
@@ -347,6 +350,9 @@ public final class Cluster extends BrokerCluster {
     private void launchAdmin(String name, int port, IntStream asked) throws IOException {
         Map<String, String> environment = new HashMap<>();
         environment.put("LEVERET_ADMIN_PORT", String.valueOf(port));
+        if (settings.containsKey(CONFIG_DIR)) {
+            environment.put(CONFIG_DIR, settings.get(CONFIG_DIR));
+        }
         environment.put("LEVERET_DATA", folder().resolve(name).toString());
         environment.put(
                 "LEVERET_NODES",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Connection;
 import io.leveret.testing.FreePorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -40,6 +41,9 @@ public final class RabbitMqCluster extends BrokerCluster {
     /** The folder of a conda-forge environment; null for Debian's programs. */
     private final @Nullable Path home;
 
+    /** A folder with advanced.config and enabled_plugins; null for the usual ones. */
+    private @Nullable Path files;
+
     private record Ports(int amqp, int http, int epmd, int distribution, int amqps, int https) {}
 
     private RabbitMqCluster(@Nullable Lab lab, List<Ports> ports, String settings) throws IOException {
@@ -71,13 +75,31 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** @param settings lines for rabbitmq.conf, in which AMQPS_PORT and HTTPS_PORT stand for free ports of each node */
     public static RabbitMqCluster startHere(int count, String settings) throws IOException, InterruptedException {
+        return start(new RabbitMqCluster(null, freePorts(count), settings));
+    }
+
+    /** Starts one node on loopback, with the rabbitmq.conf, advanced.config and enabled_plugins of this folder. */
+    public static RabbitMqCluster startFrom(Path files) throws IOException, InterruptedException {
+        List<Ports> ports = freePorts(1);
+        String loopback = """
+                listeners.tcp.default = 127.0.0.1:%d
+                management.tcp.ip = 127.0.0.1
+                distribution.listener.interface = 127.0.0.1
+                """.formatted(ports.get(0).amqp());
+        RabbitMqCluster cluster =
+                new RabbitMqCluster(null, ports, loopback + Files.readString(files.resolve("rabbitmq.conf")));
+        cluster.files = files;
+        return start(cluster);
+    }
+
+    private static List<Ports> freePorts(int count) {
         List<Ports> ports = new ArrayList<>();
         List<Integer> free = FreePorts.choose(1 + 5 * count);
         for (int at = 1; at < free.size(); at += 5) {
             ports.add(new Ports(
                     free.get(at), free.get(at + 1), free.get(0), free.get(at + 2), free.get(at + 3), free.get(at + 4)));
         }
-        return start(new RabbitMqCluster(null, ports, settings));
+        return ports;
     }
 
     /** Starts the nodes, and waits until all are usable. */
@@ -146,7 +168,10 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** Where Erlang's port mapper listens. Each cluster has its own, so that it disturbs no other. */
     private Map<String, String> epmd() {
-        return Map.of("ERL_EPMD_PORT", String.valueOf(ports.get(0).epmd()));
+        String port = String.valueOf(ports.get(0).epmd());
+        return files == null
+                ? Map.of("ERL_EPMD_PORT", port)
+                : Map.of("ERL_EPMD_PORT", port, "ERL_EPMD_ADDRESS", "127.0.0.1");
     }
 
     @Override
@@ -204,7 +229,12 @@ public final class RabbitMqCluster extends BrokerCluster {
                 "RABBITMQ_CONFIG_FILE", folder().resolve("rabbit" + node).toString());
         environment.put(
                 "RABBITMQ_ENABLED_PLUGINS_FILE",
-                folder().resolve("enabled_plugins").toString());
+                (files == null ? folder() : files).resolve("enabled_plugins").toString());
+        if (files != null) {
+            environment.put(
+                    "RABBITMQ_ADVANCED_CONFIG_FILE",
+                    files.resolve("advanced.config").toString());
+        }
         environment.put("RABBITMQ_MNESIA_BASE", data(node).toString());
         environment.put("RABBITMQ_LOG_BASE", folder().toString());
         environment.put("RABBITMQ_LOGS", "-");
@@ -227,7 +257,14 @@ public final class RabbitMqCluster extends BrokerCluster {
         Awaitility.await("rabbit" + node + " is usable, see " + folder())
                 .atMost(USABLE_WITHIN)
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> isUsable(node));
+                .until(() -> files == null ? isUsable(node) : hasStarted(node));
+    }
+
+    /** For a node at which guest may be unable to log in. */
+    private boolean hasStarted(int node) throws IOException {
+        Path log = folder().resolve("rabbit" + node + ".log");
+        assertThat(isRunning(node)).as(() -> lastLines(log)).isTrue();
+        return Files.readString(log, StandardCharsets.ISO_8859_1).contains("Server startup complete");
     }
 
     /** RabbitMQ 4 has no mirrored queues, and refuses their policies. */
@@ -235,7 +272,12 @@ public final class RabbitMqCluster extends BrokerCluster {
         return home == null || home.getFileName().toString().startsWith("3.");
     }
 
-    /** The HTTP API of the first node, with user and password. */
+    /** The HTTP API of the first node. */
+    public String httpUrl() {
+        return "http://" + host(1) + ":" + ports.get(0).http();
+    }
+
+    /** The same, with user and password. */
     public String apiUrl() {
         return "http://guest:guest@" + host(1) + ":" + ports.get(0).http();
     }

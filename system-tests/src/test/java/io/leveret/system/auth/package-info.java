@@ -1,0 +1,2 @@
+/** Logins through external backends, with real servers on loopback. */
+package io.leveret.system.auth;
