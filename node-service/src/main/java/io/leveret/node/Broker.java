@@ -275,7 +275,7 @@ final class Broker implements MemberCommands.OpenBroker {
                 replicas,
                 connections(),
                 journal,
-                parts.authenticator.attempts(),
+                parts.authenticator,
                 parts.bridges,
                 parts.links);
         startReplicas(seen);

@@ -122,12 +122,9 @@ final class BrokerParts {
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), base.randomness());
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), base.randomness(), publishing(replies)));
-        authenticator = new Authenticator(
-                store,
-                opened.add(new WorkerPool("hashing", HASHING_THREADS, HASHING_WAITING_MAX)),
-                config.loopbackUsers(),
-                clock::nanoTime);
         permissions = new Permissions(store);
+        WorkerPool hashing = opened.add(new WorkerPool("hashing", HASHING_THREADS, HASHING_WAITING_MAX));
+        authenticator = opened.add(new Authenticator(permissions, hashing, config.auth(), clock, loops.next()));
         base.replicas().deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
         ClusterUsage usage = new ClusterUsage(() -> othersWithClients(store));
         LinkServices linked = linkServices(opened);

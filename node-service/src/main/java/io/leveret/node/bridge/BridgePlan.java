@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -48,11 +49,11 @@ public interface BridgePlan {
 
     /** Whose permissions count at a source in this cluster; null for the operator, who may do everything. */
     @Nullable
-    UserName reader();
+    Creator reader();
 
     /** Whose permissions count at a target in this cluster; null for the operator. */
     @Nullable
-    UserName writer();
+    Creator writer();
 
     /** Throws {@link io.leveret.node.broker.auth.AccessRefusedException} if a right is missing, besides those at the ends. */
     default void checkAuthor(BridgeRights rights) {}

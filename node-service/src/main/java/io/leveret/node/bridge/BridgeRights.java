@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
@@ -21,7 +22,7 @@ public final class BridgeRights {
     }
 
     /** The rights of a user; for null those of the operator. */
-    public UserRights of(@Nullable UserName user) {
+    public UserRights of(@Nullable Creator user) {
         return new UserRights(permissions, user);
     }
 
@@ -38,7 +39,7 @@ public final class BridgeRights {
     }
 
     /** @throws AccessRefusedException unless the user may read the source, wherever it is in this cluster */
-    public void checkSource(@Nullable UserName user, SourceSettings from) {
+    public void checkSource(@Nullable Creator user, SourceSettings from) {
         UserRights rights = of(user);
         SourcePlace place = from.place();
         for (BrokerAddress each : from.addresses()) {

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.Causes;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -39,7 +40,7 @@ record LocalBroker(
         return new LocalBroker(vhosts, permissions, clusterName, ownerPrefix, own);
     }
 
-    UserRights rights(@Nullable UserName user) {
+    UserRights rights(@Nullable Creator user) {
         return new UserRights(permissions, user);
     }
 

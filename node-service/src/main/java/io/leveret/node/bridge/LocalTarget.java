@@ -1,5 +1,6 @@
 package io.leveret.node.bridge;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.AccessRefusedException;
@@ -60,9 +61,9 @@ final class LocalTarget implements Target {
     public void open(Listener hears) throws BridgeException {
         listener = hears;
         VirtualHost found = broker.vhost(address.localVhost());
-        UserName writer = plan.writer();
+        Creator writer = plan.writer();
         UserRights rights = broker.rights(writer);
-        Firehose.Tap tap = new Firehose.Tap(plan.shown(), 0, writer == null ? "none" : writer.value());
+        Firehose.Tap tap = new Firehose.Tap(plan.shown(), 0, writer == null ? "none" : writer.name().value());
         path = found.path(wayIn(), rights, () -> tap);
         Topology topology = new LocalTopology(found, rights, "");
         plan.atTarget().declare(topology);

@@ -1,5 +1,6 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.auth.AnswerPendingException;
 import io.leveret.node.broker.message.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -31,6 +32,27 @@ public interface ChannelContext {
     /** Sends deliveries to one consumer. */
     interface DeliveryWriter {
         void write(long tag, boolean isRedelivered, Message message);
+    }
+
+    /** False once the channel is closing or closed. */
+    boolean isOpen();
+
+    /** Runs a command that begins with checks of rights. While a backend is asked, the channel is suspended. */
+    default void whenChecked(Runnable command) {
+        try {
+            command.run();
+        } catch (AnswerPendingException pending) {
+            repeatAfter(pending, command);
+        }
+    }
+
+    /** Runs a command again when the backend has answered. */
+    default void repeatAfter(AnswerPendingException pending, Runnable command) {
+        await(pending.answered(), nothing -> {
+            if (isOpen()) {
+                whenChecked(command);
+            }
+        });
     }
 
     /** Suspends the channel until the stage completes, then continues the command. A failure closes the channel. */

@@ -135,7 +135,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
                 throw e;
             }
             // Another node may have declared the exchange just now: this node catches up, then routes again.
-            channel.await(context.vhost().upToDate(), nothing -> take(content, admit(content)));
+            channel.await(
+                    context.vhost().upToDate(), nothing -> channel.whenChecked(() -> take(content, admit(content))));
             return;
         }
         take(content, routed);

@@ -1,5 +1,16 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.AnswerPendingException;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.LoginChain;
+import io.leveret.node.broker.auth.Question;
+import io.leveret.model.Causes;
+import io.leveret.node.runtime.Cancellable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.Authenticator;
@@ -21,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class Entrance {
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
     private static final int SHOWN_LETTERS_MAX = 255;
+    /** A later expiry would overflow the timer. */
+    private static final long EXPIRY_MILLIS_MAX = Duration.ofDays(36_500).toMillis();
 
     private final ClientServer server;
     private final BrokerServices services;
@@ -29,10 +42,14 @@ public final class Entrance {
     private final SerialExecutor executor;
     private final Visitor visitor;
     private Admission.@Nullable Permit permit;
+    private @Nullable UserRights rights;
+    private Cancellable expiry = () -> {};
+    private boolean hasLeft;
 
     public enum Refusal {
         /** The node is stopping, paused or in maintenance. */
         NODE_CLOSED,
+        /** Nothing is known about the login: there are too many, or its backend is down. */
         OVERLOADED,
         NOT_ALLOWED,
         INTERNAL_ERROR
@@ -70,14 +87,13 @@ public final class Entrance {
     public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> then) {
         Authenticator authenticator = services.authenticator();
         InetAddress from = endpoints.remote().getAddress();
-        CompletionStage<@Nullable Login> check =
-                password == null ? authenticator.logInVerified(user, from) : authenticator.logIn(user, password, from);
         await(
-                check,
+                authenticator.logIn(user, password, from),
                 found -> {
-                    authenticator.attempts().count(endpoints.protocol().inMetrics(), from, user, found != null);
+                    String name = found == null ? user : found.user().value();
+                    authenticator.attempts().count(endpoints.protocol().inMetrics(), from, name, found != null);
                     String error = found == null ? "user '" + shown(user) + "' - invalid credentials" : null;
-                    registry.events().loggedIn(endpoints, mechanism, shown(user), error);
+                    registry.events().loggedIn(endpoints, mechanism, shown(name), error);
                     then.accept(found);
                 },
                 this::notChecked);
@@ -95,7 +111,7 @@ public final class Entrance {
         String refusal = registry.refusal();
         if (refusal != null) {
             visitor.refuse(Refusal.NODE_CLOSED, refusal);
-        } else if (cause instanceof LoginsOverloadedException) {
+        } else if (cause instanceof LoginsOverloadedException || cause instanceof BackendUnavailableException) {
             visitor.refuse(Refusal.OVERLOADED, String.valueOf(cause.getMessage()));
         } else {
             visitor.failed(thrown);
@@ -118,24 +134,35 @@ public final class Entrance {
                         visitor.refuse(Refusal.NOT_ALLOWED, "vhost " + name + " not found");
                         return;
                     }
-                    Runnable admit = () -> admit(who, vhost, clientProperties, then);
-                    if (services.permissions().mayEnter(who.user(), vhost.name())) {
-                        admit.run();
+                    UserRights own = services.authenticator().rightsOf(who);
+                    rights = own;
+                    Runnable check = () -> checkAccess(own, vhost, () -> admit(who, vhost, clientProperties, then));
+                    if (!who.hasInternalRights() || services.permissions().mayEnter(who.user(), vhost.name())) {
+                        check.run();
                     } else {
                         // Another node may have granted the permission just now.
-                        await(vhost.upToDate(), nothing -> admit.run(), thrown -> admit.run());
+                        await(vhost.upToDate(), nothing -> check.run(), thrown -> check.run());
                     }
                 },
                 thrown -> visitor.refuse(Refusal.INTERNAL_ERROR, "vhost " + name + " could not be looked up"));
     }
 
-    private void admit(Login who, VirtualHost vhost, Map<String, ?> clientProperties, Consumer<VirtualHost> then) {
-        if (!services.permissions().mayEnter(who.user(), vhost.name())) {
+    private void checkAccess(UserRights own, VirtualHost vhost, Runnable then) {
+        try {
+            own.enter(vhost.name());
+        } catch (AnswerPendingException pending) {
+            await(pending.answered(), nothing -> checkAccess(own, vhost, then), visitor::failed);
+            return;
+        } catch (AccessRefusedException refused) {
             visitor.refuse(
-                    Refusal.NOT_ALLOWED,
-                    "access to vhost '" + vhost.name() + "' refused for user '" + who.user() + "'");
+                    refused.outage() == null ? Refusal.NOT_ALLOWED : Refusal.OVERLOADED,
+                    String.valueOf(refused.getMessage()));
             return;
         }
+        then.run();
+    }
+
+    private void admit(Login who, VirtualHost vhost, Map<String, ?> clientProperties, Consumer<VirtualHost> then) {
         permit = registry.admission().connection(who.user(), vhost.name(), clientProperties, executor);
         await(
                 permit.decision(),
@@ -167,7 +194,7 @@ public final class Entrance {
                 server.nextOwner(),
                 who,
                 vhost.by(who.user().value()),
-                new UserRights(services.permissions(), who.user()),
+                Objects.requireNonNull(rights, "a context without having entered"),
                 executor,
                 server.clock(),
                 out,
@@ -183,14 +210,65 @@ public final class Entrance {
         UserName user = context.login().user();
         VhostName vhost = context.vhost().name();
         registry.opened(connection);
-        if (!services.permissions().mayEnter(user, vhost)) {
+        closeAfterExpiry(connection, context.login());
+        if (context.login().hasInternalRights() && !services.permissions().mayEnter(user, vhost)) {
             // Access was withdrawn after it was checked, and before the registry could close this connection.
             connection.force("access of user '" + user + "' to vhost '" + vhost + "' was withdrawn");
         }
     }
 
+    private void closeAfterExpiry(OpenConnection connection, Login login) {
+        expiry.cancel();
+        if (login.expires() && !hasLeft) {
+            long expiresAt = login.account().expiresAtMillis();
+            long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), EXPIRY_MILLIS_MAX);
+            expiry = executor.schedule(
+                    () -> connection.force("the token of user '" + login.user() + "' expired at "
+                            + Instant.ofEpochMilli(expiresAt) + ". Renew it with update-secret, or reconnect"),
+                    services.authenticator().expiryGrace().plusMillis(millis).toNanos());
+        }
+    }
+
+    /**
+     * Takes a new token for an open connection. A password does not expire, so there is nothing to renew or to refuse.
+     *
+     * @param then gets the reason of a refusal, or null
+     */
+    public void updateSecret(
+            OpenConnection connection, ConnectionContext context, byte[] secret, Consumer<@Nullable String> then) {
+        Login before = context.login();
+        if (!before.link().authn().equals(AuthBackend.OAUTH2)) {
+            then.accept(null);
+            return;
+        }
+        LoginChain.Attempt attempt =
+                new LoginChain.Attempt("", secret, endpoints.remote().getAddress());
+        services.authenticator()
+                .logIn(attempt, before.link()::equals)
+                .whenComplete((login, thrown) -> executor.run(() -> then.accept(
+                        thrown == null ? renew(connection, context, login) : Causes.describe(thrown))));
+    }
+
+    private @Nullable String renew(OpenConnection connection, ConnectionContext context, @Nullable Login login) {
+        if (login == null) {
+            return "the new token was refused. For details see the broker logfile";
+        } else if (!login.user().equals(context.login().user())) {
+            return "the new token is for user '" + login.user() + "', and the connection for '"
+                    + context.login().user() + "'";
+        }
+        Question vhost = Question.vhost(context.vhost().name(), login.peerHost());
+        if (Boolean.FALSE.equals(services.authenticator().backendRights(login).known(vhost))) {
+            return "the new token gives no access to vhost '" + vhost.vhost() + "'";
+        }
+        context.rights().renew(services.authenticator().rightsOf(login));
+        closeAfterExpiry(connection, login);
+        return null;
+    }
+
     /** The connection ends, and no longer counts for limits. Any number of times. */
     public void leave() {
+        hasLeft = true;
+        expiry.cancel();
         if (permit != null) {
             permit.release();
         }

@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
  * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
  * @param netTickTime a node that is silent for this long counts as down
- * @param loopbackUsers users who may connect only from the node's own machine
+ * @param auth who may log in
  * @param shovels the static shovels
  * @param tls null: AMQP without TLS only
  * @param standby null: no other process waits for the data of this node
@@ -57,7 +58,7 @@ public record NodeConfig(
         Duration electionTimeout,
         Duration consumerTimeout,
         NodeLimits limits,
-        Set<String> loopbackUsers,
+        ChainSettings auth,
         List<ShovelDefinition> shovels,
         FirstStart firstStart,
         @Nullable TlsSettings tls,
@@ -116,7 +117,7 @@ public record NodeConfig(
                 electionTimeout,
                 settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, CONSUMER_TIMEOUT_SECONDS_MAX),
                 NodeLimits.of(environment, HeapShare.heapBytes()),
-                loopbackUsers(settings),
+                AuthSettings.read(settings),
                 settings.shovels(),
                 FirstStart.read(settings, name.value()),
                 TlsSettings.read(settings),
@@ -176,24 +177,6 @@ public record NodeConfig(
                     + " is a wildcard address; set a private address that only the nodes and the admin can reach");
         }
         return address;
-    }
-
-    /**
-     * The users in the list, or none for {@code none}. {@code guest} is left out when that user may connect from
-     * anywhere.
-     */
-    private static Set<String> loopbackUsers(EnvironmentSettings settings) {
-        String list = settings.text("LEVERET_LOOPBACK_USERS", "guest");
-        Set<String> users = new HashSet<>();
-        if (!list.equals("none")) {
-            for (String each : list.split(",")) {
-                users.add(each.strip());
-            }
-        }
-        if (settings.flag("LEVERET_GUEST_REMOTE")) {
-            users.remove("guest");
-        }
-        return Set.copyOf(users);
     }
 
     private static List<MemberAddress> members(String list, NodeName self) {

@@ -1,5 +1,7 @@
 package io.leveret.node.control;
 
+import io.leveret.node.control.http.Tickets;
+import io.leveret.node.control.resource.AuthenticationResource;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.control.definitions.DefinitionsResource;
 import io.leveret.node.control.http.ControlServlet;
@@ -67,13 +69,14 @@ public final class ControlApi {
             NodeControl node, String secret, NodeClock clock, Randomness randomness, ControlTls tls) {
         ControlSignature signature = new ControlSignature(secret);
         PeerControl peers = new PeerControl(signature, clock, randomness, tls.isRequired());
-        Resources resources = new Resources(node, peers);
+        Tickets tickets = new Tickets(secret, randomness);
+        Resources resources = new Resources(node, peers, tickets);
         byte[] name = new byte[RECEIVER_BYTES];
         randomness.fill(name);
         RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name), tls);
         MessagePool withoutBroker = new MessagePool(HeapShare.MESSAGES::bytes);
         Routes routes = routes(resources, new PortCheck(node, peers, tls), clock);
-        return new ControlServlet(guard, RecordedRoutes.of(routes, resources), () -> {
+        return new ControlServlet(guard, tickets, RecordedRoutes.of(routes, resources), () -> {
             ControlScope scope = node.scope();
             return scope == null ? withoutBroker : scope.memory();
         });
@@ -108,6 +111,7 @@ public final class ControlApi {
         new LeaderResource(resources).addTo(routes);
         new ResetResource(resources).addTo(routes);
         new VhostResource(resources).addTo(routes);
+        new AuthenticationResource(resources).addTo(routes);
         new UserResource(resources).addTo(routes);
         new PermissionResource(resources).addTo(routes);
         new LoginResource(resources).addTo(routes);

@@ -1,5 +1,6 @@
 package io.leveret.node.passive;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -29,7 +30,7 @@ record FormerLink(ParameterDefinition parameter, List<String> source) {
         if (parameter == null || shovel == null) {
             return Optional.empty();
         }
-        UserName creator = parameter.creator();
+        Creator creator = parameter.creator();
         boolean isUsual = shovel.definitions() != null
                 && !shovel.isPaused()
                 && (creator == null || image.hasTag(creator, UserDefinition.ADMINISTRATOR))

@@ -1,5 +1,6 @@
 package io.leveret.node.prometheus;
 
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.model.QueueName;
 import io.leveret.node.bridge.Bridges;
 import io.leveret.node.broker.auth.LoginAttempts;
@@ -42,7 +43,7 @@ public final class BrokerMetrics {
             LocalReplicas replicas,
             ConnectionRegistry clients,
             Journal journal,
-            LoginAttempts logins,
+            Authenticator logins,
             Bridges bridges,
             ReplicationLinks links) {
         this.standby = new StandbyMetrics(links);

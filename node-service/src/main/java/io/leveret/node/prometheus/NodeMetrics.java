@@ -1,5 +1,7 @@
 package io.leveret.node.prometheus;
 
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.GuardedBackend;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.leveret.model.RabbitMq;
 import io.leveret.node.broker.auth.LoginAttempts;
@@ -20,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The metrics of the node itself: who it is, its resources, its disk, and what comes and goes. Any thread. */
-record NodeMetrics(LocalFigures figures, ConnectionRegistry clients, Journal journal, LoginAttempts logins) {
+record NodeMetrics(LocalFigures figures, ConnectionRegistry clients, Journal journal, Authenticator logins) {
     private static final double NANOS_PER_SECOND = 1e9;
 
     void write(Scrape scrape, Exposition out) {
@@ -159,7 +161,7 @@ record NodeMetrics(LocalFigures figures, ConnectionRegistry clients, Journal jou
                 .counter("rabbitmq_queues_created_total", "Queues created with their leader here", queues.created())
                 .counter("rabbitmq_queues_deleted_total", "Queues deleted with their leader here", queues.deleted());
         // A series must exist before its first increase, or Prometheus misses that.
-        List<LoginAttempts.Row> attempts = new ArrayList<>(logins.protocols());
+        List<LoginAttempts.Row> attempts = new ArrayList<>(logins.attempts().protocols());
         attempts.add(new LoginAttempts.Row(null, null, LoginAttempts.AMQP, 0, 0));
         attempts.add(new LoginAttempts.Row(null, null, LoginAttempts.HTTP, 0, 0));
         out.family(Family.AUTH_ATTEMPT_METRICS)
@@ -167,5 +169,19 @@ record NodeMetrics(LocalFigures figures, ConnectionRegistry clients, Journal jou
                 .counter("rabbitmq_auth_attempts_total", "Attempts to log in", row -> row.succeeded() + row.failed())
                 .counter("rabbitmq_auth_attempts_succeeded_total", "Accepted logins", LoginAttempts.Row::succeeded)
                 .counter("rabbitmq_auth_attempts_failed_total", "Refused logins", LoginAttempts.Row::failed);
+        out.general()
+                .labelled(logins.externalBackends(), each -> Labels.of("backend", each.name()))
+                .gauge(
+                        "leveret_auth_backend_up",
+                        "1 unless the last probe of or request to an authentication backend failed",
+                        each -> each.fault() == null ? 1 : 0)
+                .counter(
+                        "leveret_auth_backend_requests_total",
+                        "Logins and permission checks that were neither cached nor shared",
+                        GuardedBackend::requests)
+                .counter(
+                        "leveret_auth_backend_failures_total",
+                        "Those that the backend did not answer",
+                        GuardedBackend::failures);
     }
 }

@@ -1,5 +1,7 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.auth.ChainSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.auth.Authenticator;
@@ -19,7 +21,7 @@ class HeldAnswerTest {
 
     private final ManualExecutor loop = new ManualExecutor();
     private final Authenticator authenticator =
-            new Authenticator(new InMemoryDefinitions(), Runnable::run, Set.of(), loop::nanoTime);
+            new Authenticator(new Permissions(new InMemoryDefinitions()), Runnable::run, ChainSettings.internal(Set.of()), loop, loop);
     private final LoginThrottle throttle = authenticator.throttle();
     private final List<String> seen = new ArrayList<>();
 

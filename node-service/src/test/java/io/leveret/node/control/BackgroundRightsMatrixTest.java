@@ -1,5 +1,6 @@
 package io.leveret.node.control;
 
+import io.leveret.model.definition.Creator;
 import static io.leveret.node.ControlFixture.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -224,7 +225,7 @@ class BackgroundRightsMatrixTest {
         String other = "http://a:b@127.0.0.1:" + api.getAddress().getPort();
         List<String> brokers = List.of("amqp://guest:guest@127.0.0.1:" + node.amqpPort);
         node.define(new DefinitionChange.SetMigration(
-                new Migration(other, brokers, false, List.of(), 0, List.of(), new UserName(PM))));
+                new Migration(other, brokers, false, List.of(), 0, List.of(), new Creator(new UserName(PM)))));
         try {
             awaitIn("/node/migration", "the migration, which is for administrators, " + REFUSED);
             expect(204, ask("POST", "/migration/drain", "{'pattern':'^none'}", "guest"));
@@ -245,7 +246,7 @@ class BackgroundRightsMatrixTest {
         String other = "http://a:hidden@127.0.0.1:" + api.getAddress().getPort() + "/locked";
         List<String> brokers = List.of("amqp://guest:guest@127.0.0.1:" + node.amqpPort);
         node.define(new DefinitionChange.SetMigration(
-                new Migration(other, brokers, false, List.of(), 0, List.of(), new UserName("guest"))));
+                new Migration(other, brokers, false, List.of(), 0, List.of(), new Creator(new UserName("guest")))));
         try {
             assertThat(ask("POST", "/node/migration/follow", "", "").body())
                     .contains("definition sync from 127.0.0.1 failed: HTTP 401")

@@ -12,7 +12,7 @@ public final class ControlRoutes {
     /** Method and path of each, such as {@code PUT queues/{vhost}/{queue}}. */
     @SuppressWarnings("NullAway") // no route is called
     public static List<String> names() {
-        return ControlApi.routes(new Resources(null, null), new PortCheck(null, null, null), new SystemClock())
+        return ControlApi.routes(new Resources(null, null, null), new PortCheck(null, null, null), new SystemClock())
                 .names();
     }
 }

@@ -86,7 +86,7 @@ class ControlTlsTest {
                 SIGNATURE, new SystemClock(), UUID.randomUUID().toString(), new ControlTls(vouchedFor, false));
         ControlServer server = node.add(new ControlServer(
                 local(shown == null ? port : 0),
-                new ControlServlet(guard, routes, () -> new MessagePool(HeapShare.MESSAGES::bytes)),
+                new ControlServlet(guard, null, routes, () -> new MessagePool(HeapShare.MESSAGES::bytes)),
                 () -> true));
         if (shown != null) {
             node.add(new TlsFront(local(port), local(server.port()), shown, (what, cause) -> faults.add(what)));

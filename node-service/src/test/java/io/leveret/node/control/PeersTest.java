@@ -306,7 +306,7 @@ class PeersTest {
     private Answer handle(List<String> path) {
         ControlScope scope = scope();
         Routes routes = new Routes();
-        new HealthResource(new Resources(new Running(scope), peers), clock).addTo(routes);
+        new HealthResource(new Resources(new Running(scope), peers, null), clock).addTo(routes);
         Routes.Match match = routes.find("GET", path);
         return match.handler()
                 .handle(new ControlRequest(

@@ -59,6 +59,7 @@ class RightsMatrixTest {
             "definitions",
             "auth",
             "authenticate",
+            "explain-login", // only the operator may
             "nodes",
             "node",
             "reset",

@@ -1,5 +1,6 @@
 package io.leveret.node.upgrade;
 
+import io.leveret.model.definition.Creator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,7 +63,7 @@ class UnusedPatternsTest {
                 definitions.image().operatorPolicies(VHOST).values());
         assertThat(matcher.forQueue("q").policy()).isEqualTo("good");
         assertThat(matcher.forQueue("other").policy()).isNull();
-        UserRights rights = new UserRights(new Permissions(definitions), USER);
+        UserRights rights = new UserRights(new Permissions(definitions), new Creator(USER));
         assertThatThrownBy(() -> rights.publish(ExchangeName.of("/", "e"))).isInstanceOf(AccessRefusedException.class);
     }
 

@@ -16,10 +16,10 @@ public record ParameterDefinition(
         String component,
         String name,
         Object value,
-        @Nullable UserName creator) {
+        @Nullable Creator creator) {
 
     /** The same parameter with another creator. */
-    public ParameterDefinition by(@Nullable UserName user) {
+    public ParameterDefinition by(@Nullable Creator user) {
         return new ParameterDefinition(vhost, component, name, value, user);
     }
 

@@ -50,8 +50,10 @@ final class ClassicFormat {
             "default_permissions.2", "default_permissions.write",
             "default_permissions.3", "default_permissions.read");
 
-    /** These have no form in {@code rabbitmq.conf}, and their value is the source of their term. */
+    /** The value of these keys is the source of their term, which is parsed later. */
     private static final Set<String> TERMS = Set.of(
+            "auth_backends",
+            "auth_cache.cached_backend",
             "auth_ldap.vhost_access_query",
             "auth_ldap.resource_access_query",
             "auth_ldap.topic_access_query",

@@ -26,6 +26,7 @@ final class Translation {
 
     private final VhostDefaults forVhosts = new VhostDefaults();
     private final List<Setting> writtenForVhosts = new ArrayList<>();
+    private final AuthChain authChain = new AuthChain();
     private final Discovery discovery;
     private boolean hasLoopbackUsers;
     private boolean hasTags;
@@ -104,6 +105,8 @@ final class Translation {
             loopbackUser(key, value);
         } else if (key.contains(".versions.")) {
             tlsVersion(setting, variable);
+        } else if (variable.equals(AuthChain.CHAIN) || variable.equals(AuthChain.CACHED)) {
+            authBackend(setting, variable);
         } else if (variable.equals(VhostDefaults.VARIABLE)) {
             vhostDefault(setting);
         } else if (key.startsWith("default_user_tags.")) {
@@ -125,6 +128,14 @@ final class Translation {
                     // The others count in Listeners, or ask for what a node does in any case.
                 }
             }
+        }
+    }
+
+    private void authBackend(Setting setting, String variable) {
+        try {
+            authChain.put(setting, variable, variables);
+        } catch (IllegalArgumentException e) {
+            remarks.fault(setting, String.valueOf(e.getMessage()));
         }
     }
 

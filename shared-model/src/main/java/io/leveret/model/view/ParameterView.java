@@ -1,5 +1,7 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
@@ -13,5 +15,13 @@ public record ParameterView(
         String vhost,
         String component,
         String name,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String author)
-        implements Named {}
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String author,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty("external_author") @Nullable ExternalAuthor externalAuthor)
+        implements Named {
+    public ParameterView(Object value, String vhost, String component, String name, @Nullable String author) {
+        this(value, vhost, component, name, author, null);
+    }
+
+    /** An author from an external backend. {@code author} then has a text that an older release takes for no user. */
+    public record ExternalAuthor(String name, String backend, List<String> tags, List<String> scopes) {}
+}

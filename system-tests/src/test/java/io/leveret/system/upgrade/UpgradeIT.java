@@ -65,7 +65,7 @@ class UpgradeIT {
     void fromTheLastRelease() throws Exception {
         start(Release.last());
         goForthAndBackUnderLoad(
-                List.of("early_failover", "replica_placement", "replication_history", "standby_verify"));
+                List.of("early_failover", "external_authors", "replica_placement", "replication_history", "standby_verify"));
     }
 
     @Test
@@ -75,6 +75,7 @@ class UpgradeIT {
                 "bcc_keys",
                 "disk_recovery",
                 "early_failover",
+                "external_authors",
                 "internal_queues",
                 "passive_clusters",
                 "replica_placement",

@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.broker.auth.AnswerPendingException;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
@@ -183,17 +184,9 @@ final class AmqpChannel implements MethodChannel {
         isRunning = true;
         usedAtMillis = publisher.isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
         try {
-            if (command instanceof Content content) {
-                currentId = BasicMethod.Publish.ID;
-                publisher.publish(content);
-            } else if (command == LEAVE) {
-                end(State.CLOSED);
-                release();
-            } else {
-                Method method = (Method) command;
-                currentId = method.id();
-                dispatch.run(method);
-            }
+            execute(command);
+        } catch (AnswerPendingException pending) {
+            repeatAfter(pending, () -> execute(command));
         } catch (AmqpException
                 | AccessRefusedException
                 | BrokerException
@@ -203,6 +196,25 @@ final class AmqpChannel implements MethodChannel {
         } finally {
             isRunning = false;
         }
+    }
+
+    private void execute(Object command) {
+        if (command instanceof Content content) {
+            currentId = BasicMethod.Publish.ID;
+            publisher.publish(content);
+        } else if (command == LEAVE) {
+            end(State.CLOSED);
+            release();
+        } else {
+            Method method = (Method) command;
+            currentId = method.id();
+            dispatch.run(method);
+        }
+    }
+
+    @Override
+    public boolean isOpen() {
+        return state == State.OPEN;
     }
 
     @Override

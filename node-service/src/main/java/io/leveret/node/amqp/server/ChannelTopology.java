@@ -95,8 +95,11 @@ final class ChannelTopology {
                     declared -> declared(method, declared.name().value(), declared.counts()));
             return;
         }
-        boolean isServerNamed = name.isEmpty();
-        String chosen = isServerNamed ? context.vhost().generateName("amq.gen") : name;
+        String chosen = name.isEmpty() ? context.vhost().generateName("amq.gen") : name;
+        channel.whenChecked(() -> createQueue(method, chosen, name.isEmpty())); // a backend is asked for this name
+    }
+
+    private void createQueue(QueueMethod.Declare method, String chosen, boolean isServerNamed) {
         AccessRefusedException ifNew = context.rights().declareQueue(context.queue(chosen), method.arguments());
         QueueDeclaration declaration = new QueueDeclaration(
                 chosen,

@@ -216,13 +216,26 @@ final class ConnectionHandler
             timeout = executor.schedule(this::sayGoodbye, LEAVING_NANOS_MAX);
             channels().leave(this::left);
         } else if (method instanceof ConnectionMethod.UpdateSecret update) {
-            // Passwords do not expire, so there is nothing to renew or to refuse.
-            LOG.info("connection {} updated its secret, reason: {}", endpoints.name(), Entrance.shown(update.reason()));
-            send(new ConnectionMethod.UpdateSecretOk());
+            updateSecret(update);
         } else {
             throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "unexpected method in connection state running")
                     .at(method.classId(), method.methodId());
         }
+    }
+
+    private void updateSecret(ConnectionMethod.UpdateSecret update) {
+        ConnectionContext open = Objects.requireNonNull(context, "running without having entered");
+        handshake.entrance().updateSecret(this, open, update.newSecret(), refusal -> {
+            if (refusal != null) {
+                fail(AmqpException.connection(ReplyCode.NOT_ALLOWED, refusal).at(update.classId(), update.methodId()));
+            } else if (state == ConnectionState.RUNNING) {
+                LOG.info(
+                        "connection {} updated its secret, reason: {}",
+                        endpoints.name(),
+                        Entrance.shown(update.reason()));
+                send(new ConnectionMethod.UpdateSecretOk());
+            }
+        });
     }
 
     /** Deletes the exclusive queues before close-ok, because the client may declare them again at once. */

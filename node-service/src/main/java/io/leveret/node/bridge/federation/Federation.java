@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.federation;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
@@ -118,7 +119,7 @@ public final class Federation implements Planner {
 
     /** An upstream that a policy names, with the values that its set gives it. */
     private record Named(
-            String upstream, Map<?, ?> overrides, @Nullable UserName authorOfSet) {}
+            String upstream, Map<?, ?> overrides, @Nullable Creator authorOfSet) {}
 
     /** The upstreams of one vhost. */
     private static final class Upstreams {
@@ -152,11 +153,11 @@ public final class Federation implements Planner {
         }
 
         private Upstream read(ParameterDefinition parameter, Named named) throws BridgeException {
-            UserName author = parameter.creator();
+            Creator author = parameter.creator();
             boolean isChoosing = named.overrides().containsKey("exchange")
                     || named.overrides().containsKey("queue");
             // As in RabbitMQ, an administrator can federate a vhost without having permissions in it.
-            UserName writer = author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR) ? null : author;
+            Creator writer = author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR) ? null : author;
             Upstream upstream = UpstreamReader.read(
                     parameter,
                     named.overrides(),

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.federation;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
@@ -50,12 +51,12 @@ public sealed interface FederationLink extends BridgePlan {
     }
 
     @Override
-    default @Nullable UserName reader() {
+    default @Nullable Creator reader() {
         return upstream().authors().reader();
     }
 
     @Override
-    default @Nullable UserName writer() {
+    default @Nullable Creator writer() {
         return upstream().authors().writer();
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.federation;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BrokerAddress;
@@ -42,9 +43,9 @@ record Upstream(
      * @param writer at the federated exchange or queue
      */
     record Authors(
-            @Nullable UserName reader,
-            @Nullable UserName chooser,
-            @Nullable UserName writer) {
+            @Nullable Creator reader,
+            @Nullable Creator chooser,
+            @Nullable Creator writer) {
         static final Authors OPERATOR = new Authors(null, null, null);
     }
 }

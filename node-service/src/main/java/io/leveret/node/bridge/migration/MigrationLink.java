@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueDefinition;
@@ -27,7 +28,7 @@ public record MigrationLink(
         List<BrokerAddress> there,
         boolean isBack,
         boolean isDraining,
-        @Nullable UserName author) implements BridgePlan {
+        @Nullable Creator author) implements BridgePlan {
     /** What the other cluster shows as the name of the connections. */
     public static final String CONNECTION_NAME = "Leveret migration";
 
@@ -98,12 +99,12 @@ public record MigrationLink(
     }
 
     @Override
-    public @Nullable UserName reader() {
+    public @Nullable Creator reader() {
         return null;
     }
 
     @Override
-    public @Nullable UserName writer() {
+    public @Nullable Creator writer() {
         return null;
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.shovel;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.bridge.AckMode;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record ShovelDefinition(
         VhostName vhost,
         String name,
-        @Nullable UserName creator,
+        @Nullable Creator creator,
         SourceSettings from,
         TargetSettings to,
         ShovelChanges changes,
@@ -94,12 +95,12 @@ public record ShovelDefinition(
     }
 
     @Override
-    public @Nullable UserName reader() {
+    public @Nullable Creator reader() {
         return creator;
     }
 
     @Override
-    public @Nullable UserName writer() {
+    public @Nullable Creator writer() {
         return creator;
     }
 

@@ -1,42 +1,56 @@
 package io.leveret.node.broker.auth;
 
-import io.leveret.model.UserName;
-import io.leveret.model.definition.UserDefinition;
-import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.auth.LoginChain.Attempt;
+import io.leveret.node.broker.auth.LoginChain.Step;
+import io.leveret.node.broker.auth.LoginChain.Verdict;
+import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.runtime.SerialExecutor;
 import java.net.InetAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Checks names and passwords. Hashing runs on an executor of its own, never on an event loop. The clients of all
- * protocols share one {@link LoginThrottle}.
+ * The backends of this node: checks logins, and gives them their rights. The clients of all protocols share one {@link
+ * LoginThrottle}. Any thread, and nothing blocks.
  */
-public final class Authenticator {
-    private final Definitions definitions;
-    private final Executor hashing;
-    private final Set<String> loopbackUsers;
-    private final LongSupplier nanoTime;
+public final class Authenticator implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+    private static final int LOGGED_LETTERS_MAX = 1_000;
+
+    private final Permissions permissions;
+    private final ChainSettings settings;
+    private final NodeClock clock;
+    private final InternalBackend internal;
+    private final Map<String, GuardedBackend> external = new LinkedHashMap<>();
     private final LoginAttempts attempts = new LoginAttempts();
     private final LoginThrottle throttle = new LoginThrottle();
 
     /**
-     * @param hashing runs the checks; its owner bounds its queue
-     * @param loopbackUsers names of users who may only come from this machine
-     * @param nanoTime monotonic time in nanoseconds
+     * @param hashing checks the passwords of internal users; its owner bounds its queue
+     * @param timer runs the timeouts and probes of external backends
      */
-    public Authenticator(Definitions definitions, Executor hashing, Set<String> loopbackUsers, LongSupplier nanoTime) {
-        this.definitions = definitions;
-        this.hashing = hashing;
-        this.loopbackUsers = Set.copyOf(loopbackUsers);
-        this.nanoTime = nanoTime;
+    public Authenticator(
+            Permissions permissions, Executor hashing, ChainSettings settings, NodeClock clock, SerialExecutor timer) {
+        this.permissions = permissions;
+        this.settings = settings;
+        this.clock = clock;
+        this.internal = new InternalBackend(permissions, hashing);
+        settings.backends()
+                .forEach((name, each) -> external.put(
+                        name, new GuardedBackend(each.open(clock::currentTimeMillis), settings, clock, timer)));
+        external.values().forEach(GuardedBackend::startProbing);
     }
 
     /** The login attempts of this node, for listings. Each protocol server counts its own. */
@@ -49,95 +63,130 @@ public final class Authenticator {
         return throttle;
     }
 
+    public List<ChainLink> chain() {
+        return settings.chain();
+    }
+
+    public List<GuardedBackend> externalBackends() {
+        return List.copyOf(external.values());
+    }
+
+    public Duration expiryGrace() {
+        return settings.expiryGrace();
+    }
+
+    /** Tries the whole chain. @param password null for a user whom a client certificate has authenticated */
+    public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress from) {
+        return logIn(new Attempt(user, password, from), link -> true);
+    }
+
     /**
-     * The login, or null when the user is unknown, the password is wrong, or the user may only come from this machine
-     * and {@code from} is another. The stage completes on any thread; it fails with {@link LoginsOverloadedException}
-     * when the password was not checked, because too many wait or {@link LoginThrottle#mayTry} refuses.
+     * The login, or null when all backends refuse it. The stage completes on any thread. It fails with {@link
+     * BackendUnavailableException} when a backend that might have accepted it is down, and with {@link
+     * LoginsOverloadedException} when too many passwords wait or {@link LoginThrottle#mayTry} refuses.
+     *
+     * @param isTried chooses the entries of the chain
      */
-    public CompletionStage<@Nullable Login> logIn(String user, byte[] password, InetAddress from) {
-        if (!throttle.mayTry(user, from, nanoTime.getAsLong())) {
+    public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> isTried) {
+        if (attempt.password() != null && !throttle.mayTry(attempt.user(), attempt.from(), clock.nanoTime())) {
             return CompletableFuture.failedFuture(
                     new LoginsOverloadedException("too many failed logins as this user from this address"));
         }
-        return logIn(
-                user, from, known -> PasswordHash.matches(known.passwordHash(), known.hashingAlgorithm(), password));
+        return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), false)
+                .through(chain().stream().filter(isTried).toList())
+                .<@Nullable Login>thenApply(verdict -> counted(attempt, verdict));
+    }
+
+    private @Nullable Login counted(Attempt attempt, Verdict verdict) {
+        if (verdict.login() != null) {
+            // A token comes with any name, which must not become exempt from the throttle.
+            if (!verdict.login().link().authn().equals(AuthBackend.OAUTH2)
+                    || attempt.user().isEmpty()) {
+                throttle.succeeded(attempt.user(), attempt.from());
+            }
+            return verdict.login();
+        }
+        BackendUnavailableException outage = verdict.steps().stream()
+                .map(Step::outage)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        // An outage must not let somebody guess the passwords of internal users freely.
+        if (outage == null
+                || verdict.steps().stream().anyMatch(each -> each.result().equals(InternalBackend.WRONG_PASSWORD))) {
+            throttle.failed(attempt.user(), attempt.from(), clock.nanoTime());
+        }
+        if (outage != null) {
+            throw outage;
+        }
+        if (!external.isEmpty()) {
+            LOG.info("login from {} refused: {}", attempt.from().getHostAddress(), reasons(verdict));
+        }
+        return null;
+    }
+
+    private static String reasons(Verdict verdict) {
+        String all = verdict.steps().stream()
+                .map(each -> each.backend() + ": "
+                        + (each.result() instanceof LoginResult.Refused refused ? refused.reason() : "accepted"))
+                .collect(Collectors.joining("; "));
+        return all.substring(0, Math.min(all.length(), LOGGED_LETTERS_MAX)).replaceAll("\\p{Cntrl}", " ");
     }
 
     /** Counts an attempt that named no user, or could not be read. */
     public void failedWithoutUser(String protocol, InetAddress from) {
         attempts.count(protocol, from, "", false);
-        throttle.failed("", from, nanoTime.getAsLong());
+        throttle.failed("", from, clock.nanoTime());
     }
 
-    /**
-     * As {@link #logIn}, for a user who is already authenticated by a client certificate. It only checks that the user
-     * exists.
-     */
-    public CompletionStage<@Nullable Login> logInVerified(String user, InetAddress from) {
-        return logIn(user, from, known -> true);
+    /** Tries a login for the operator: with notes, past the cache, and without counting it. */
+    public CompletionStage<Verdict> explain(Attempt attempt) {
+        return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), true).through(chain());
     }
 
-    private CompletionStage<@Nullable Login> logIn(String user, InetAddress from, Predicate<UserDefinition> proof) {
-        return checked(user, from, proof).thenApply(login -> {
-            if (login == null) {
-                throttle.failed(user, from, nanoTime.getAsLong());
-            } else {
-                throttle.succeeded(user, from);
-            }
-            return login;
-        });
+    /** One answer for a login, with notes and past the cache. */
+    public CompletionStage<Boolean> explain(Login login, Question question, Consumer<String> notes) {
+        Rights rights = backendRights(login);
+        Boolean known = rights.known(question);
+        return known == null
+                ? guarded(login.link().authz()).ask(login.account(), rights, question, notes)
+                : CompletableFuture.completedFuture(known);
     }
 
-    private CompletionStage<@Nullable Login> checked(String user, InetAddress from, Predicate<UserDefinition> proof) {
-        if (user.isEmpty() || (loopbackUsers.contains(user) && !from.isLoopbackAddress())) {
-            return CompletableFuture.completedFuture(null);
+    /** @throws BackendUnavailableException if the login is from another node, and this one lacks its backend */
+    public Rights backendRights(Login login) {
+        return backend(login.link().authz()).rights(login.account());
+    }
+
+    /** The rights for one connection or request. Throws as {@link #backendRights} does. */
+    public UserRights rightsOf(Login login) {
+        Rights rights = backendRights(login);
+        GuardedBackend backend = external.get(login.link().authz());
+        RecentAnswers asked = backend == null
+                ? null
+                : new RecentAnswers(
+                        question -> backend.ask(login.account(), rights, question, GuardedBackend.NO_NOTES), clock);
+        return UserRights.of(permissions, new Subject(login, rights, asked, () -> isExpired(login)));
+    }
+
+    public boolean isExpired(Login login) {
+        return login.expires() && clock.currentTimeMillis() >= login.account().expiresAtMillis();
+    }
+
+    private AuthBackend backend(String name) {
+        return name.equals(AuthBackend.INTERNAL) ? internal : guarded(name);
+    }
+
+    private GuardedBackend guarded(String name) {
+        GuardedBackend backend = external.get(name);
+        if (backend == null) {
+            throw new BackendUnavailableException(name, "it is not in auth_backends on every node");
         }
-        try {
-            return CompletableFuture.supplyAsync(() -> check(known(definitions.image(), user), proof), hashing)
-                    .thenCompose(checked -> checked.login == null
-                            ? again(user, proof, checked)
-                            : CompletableFuture.completedFuture(checked.login));
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new LoginsOverloadedException("too many concurrent logins"));
-        }
+        return backend;
     }
 
-    /** The user record that was checked, and the login if the check succeeded. */
-    private record Checked(
-            @Nullable UserDefinition known, @Nullable Login login) {}
-
-    /**
-     * Checks again after this node has caught up, because the user or the password may be new. Hashes only if the
-     * record has changed.
-     */
-    private CompletionStage<@Nullable Login> again(String user, Predicate<UserDefinition> proof, Checked before) {
-        return definitions
-                .upToDate()
-                .<@Nullable Login>thenCompose(image -> {
-                    UserDefinition now = known(image, user);
-                    return Objects.equals(now, before.known)
-                            ? CompletableFuture.completedFuture(null)
-                            : CompletableFuture.supplyAsync(() -> check(now, proof).login, hashing);
-                })
-                .exceptionally(fault -> null);
-    }
-
-    private static Checked check(@Nullable UserDefinition known, Predicate<UserDefinition> proof) {
-        if (known == null || !proof.test(known)) {
-            return new Checked(known, null);
-        }
-        return new Checked(known, new Login(known.name()));
-    }
-
-    private static @Nullable UserDefinition known(DefinitionsImage image, String user) {
-        return isName(user) ? image.user(new UserName(user)) : null;
-    }
-
-    private static boolean isName(String user) {
-        try {
-            return !new UserName(user).value().isEmpty();
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+    @Override
+    public void close() {
+        external.values().forEach(GuardedBackend::close);
     }
 }

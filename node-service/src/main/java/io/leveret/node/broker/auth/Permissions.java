@@ -18,13 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions of users. {@link UserRights} knows which of them an operation takes. Any thread. A pattern may match anywhere in the name; an empty pattern allows only the
+ * The permissions of internal users. {@link UserRights} knows which of them an operation takes. Any thread. A pattern may match anywhere in the name; an empty pattern allows only the
  * empty name. Answers are remembered with the permission record, which is replaced when it changes.
  */
 public final class Permissions {
-    /** The name of the default exchange in permissions, since an empty pattern matches an empty name. */
-    static final String DEFAULT_EXCHANGE = "amq.default";
-
     private static final String CONNECTIONS = "max-connections";
     private static final String CHANNELS = "max-channels";
     /** The number of permission records in the cache. When it is reached, the cache is cleared. */
@@ -57,18 +54,27 @@ public final class Permissions {
         return rules.values().stream().mapToInt(each -> each.answers.size()).sum();
     }
 
+    Definitions definitions() {
+        return definitions;
+    }
+
+    /** What an internal user may do, now and after each change. */
+    Rights rights(UserName user) {
+        return question -> switch (question.kind()) {
+            case VHOST -> mayEnter(user, question.vhost());
+            case QUEUE, EXCHANGE -> allows(user, question.vhost(), question.permission(), question.name());
+            case TOPIC ->
+                allowsTopic(
+                        user,
+                        question.permission(),
+                        new ExchangeName(question.vhost(), question.name()),
+                        question.routingKey());
+        };
+    }
+
     /** Whether the user has any permission record for the vhost. */
     public boolean mayEnter(UserName user, VhostName vhost) {
         return definitions.image().permission(user, vhost) != null;
-    }
-
-    boolean isPassive(VhostName vhost) {
-        return definitions.image().role(vhost) == Replication.Role.PASSIVE;
-    }
-
-    /** Whether the user exists, and has this tag. */
-    boolean hasTag(UserName user, String tag) {
-        return definitions.image().hasTag(user, tag);
     }
 
     /** The number of connections that a user may have at a time; negative: no limit. */
@@ -89,29 +95,6 @@ public final class Permissions {
 
     private static long limit(Map<?, ?> limits, String name) {
         return limits.get(name) instanceof Number number ? number.longValue() : -1;
-    }
-
-    boolean allows(UserName user, Permission permission, QueueName queue) {
-        return allows(user, queue.vhost(), permission, queue.value());
-    }
-
-    /** Whether the user has this permission. The default exchange is checked under the name {@code amq.default}. */
-    boolean allows(UserName user, Permission permission, ExchangeName exchange) {
-        String name = exchange.value().isEmpty() ? DEFAULT_EXCHANGE : exchange.value();
-        return allows(user, exchange.vhost(), permission, name);
-    }
-
-    /**
-     * Whether a topic permission restricts the user at this exchange. They count for topic exchanges only. An exchange
-     * that this node does not know yet may be one.
-     */
-    boolean hasTopics(UserName user, ExchangeName exchange) {
-        DefinitionsImage image = definitions.image();
-        if (image.topicPermission(user, exchange.vhost(), exchange.value()) == null) {
-            return false;
-        }
-        ExchangeDefinition known = image.exchange(exchange);
-        return known == null || known.type().equals("topic");
     }
 
     /**

@@ -13,6 +13,9 @@ import java.util.Locale;
 public record Question(
         Kind kind, VhostName vhost, String name, Permission permission, String routingKey, String peerHost) {
 
+    /** The name of the default exchange in permissions, since an empty pattern matches an empty name. */
+    private static final String DEFAULT_EXCHANGE = "amq.default";
+
     public enum Kind {
         VHOST,
         QUEUE,
@@ -31,10 +34,21 @@ public record Question(
     }
 
     public static Question resource(Kind kind, VhostName vhost, String name, Permission permission) {
-        return new Question(kind, vhost, name, permission, "", "");
+        String shown = kind == Kind.EXCHANGE && name.isEmpty() ? DEFAULT_EXCHANGE : name;
+        return new Question(kind, vhost, shown, permission, "", "");
     }
 
     public static Question topic(VhostName vhost, String exchange, Permission permission, String routingKey) {
         return new Question(Kind.TOPIC, vhost, exchange, permission, routingKey, "");
+    }
+
+    /** What is asked for, as a refusal names it. */
+    String shown() {
+        String inVhost = "vhost '" + vhost + "'";
+        return switch (kind) {
+            case VHOST -> inVhost;
+            case QUEUE, EXCHANGE -> kind.word() + " '" + name + "' in " + inVhost;
+            case TOPIC -> "topic '" + routingKey + "' in exchange '" + name + "' in " + inVhost;
+        };
     }
 }

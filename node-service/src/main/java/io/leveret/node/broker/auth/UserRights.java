@@ -1,5 +1,17 @@
 package io.leveret.node.broker.auth;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import io.leveret.model.definition.Creator;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
+import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
@@ -29,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Topic permissions restrict the keys of topic exchanges. Permissions are not enough for an internal queue: see
- * {@link QueueKind}. A passive vhost refuses publishing and reading, even to the operator. Every method throws {@link AccessRefusedException} when a permission is missing.
+ * {@link QueueKind}. A passive vhost refuses publishing and reading, even to the operator. Every method throws {@link AccessRefusedException} when a permission is missing. For a login of an external backend it may throw {@link AnswerPendingException}, unless these rights are {@link #waiting}.
  */
 public final class UserRights {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
@@ -38,13 +50,42 @@ public final class UserRights {
     private static final String IMPERSONATOR = "impersonator";
     private static final RoutingKeys ANY_KEY = key -> {};
 
-    private final Permissions permissions;
-    private final @Nullable UserName user;
+    /** So many questions about vhosts are open at a time. */
+    private static final int VHOSTS_AT_ONCE = 16;
 
-    /** @param user null for the operator, who may do everything */
-    public UserRights(Permissions permissions, @Nullable UserName user) {
+    private static final int AWAITED_MAX = 64;
+
+    private final Permissions permissions;
+    private final @Nullable Consumer<CompletionStage<Void>> waiter;
+    /** Null for the operator, who may do everything. */
+    private volatile @Nullable Subject subject;
+    /** The unknown exchanges for which this node has caught up with the cluster. */
+    private final Set<ExchangeName> awaited = ConcurrentHashMap.newKeySet();
+
+    /** @param creator null for the operator, who may do everything */
+    public UserRights(Permissions permissions, @Nullable Creator creator) {
+        this(permissions, creator == null ? null : Subject.stored(permissions, creator), null);
+    }
+
+    private UserRights(
+            Permissions permissions, @Nullable Subject subject, @Nullable Consumer<CompletionStage<Void>> waiter) {
         this.permissions = permissions;
-        this.user = user;
+        this.subject = subject;
+        this.waiter = waiter;
+    }
+
+    static UserRights of(Permissions permissions, Subject subject) {
+        return new UserRights(permissions, subject, null);
+    }
+
+    /** The same rights for a thread that may block. @param waiter returns when the stage has completed */
+    public UserRights waiting(Consumer<CompletionStage<Void>> waiter) {
+        return new UserRights(permissions, subject, waiter);
+    }
+
+    /** Goes on with the rights of a new token. */
+    public void renew(UserRights next) {
+        subject = next.subject;
     }
 
     /** The routing keys with which the user may publish to one exchange. */
@@ -56,26 +97,73 @@ public final class UserRights {
 
     /** For anything in a vhost, as a connection to it would be checked. */
     public void enter(VhostName vhost) {
-        if (user != null && !permissions.mayEnter(user, vhost)) {
-            throw new AccessRefusedException("vhost '" + vhost + "'", user);
+        Subject who = subject;
+        if (who != null) {
+            check(who, Question.vhost(vhost, who.login().peerHost()));
         }
+    }
+
+    /** Those of the vhosts that the user may enter. The rights must be {@link #waiting}. */
+    public List<VhostName> enterable(Collection<VhostName> vhosts) {
+        Subject who = subject;
+        if (who == null) {
+            return List.copyOf(vhosts);
+        }
+        List<Question> questions = vhosts.stream()
+                .map(each -> Question.vhost(each, who.login().peerHost()))
+                .toList();
+        List<VhostName> own = new ArrayList<>();
+        for (int i = 0; i < questions.size(); i++) {
+            if (i % VHOSTS_AT_ONCE == 0) {
+                questions
+                        .subList(i, Math.min(i + VHOSTS_AT_ONCE, questions.size()))
+                        .forEach(who::askAhead);
+            }
+            if (allows(questions.get(i))) {
+                own.add(questions.get(i).vhost());
+            }
+        }
+        return own;
+    }
+
+    /** None for the operator. */
+    public List<String> tags() {
+        Subject who = subject;
+        if (who == null) {
+            return List.of();
+        }
+        Login login = who.login();
+        UserDefinition internal = login.hasInternalRights() ? image().user(login.user()) : null;
+        if (internal == null) {
+            return login.hasInternalRights() ? List.of() : login.account().tags();
+        }
+        return login.isInternal()
+                ? internal.tags()
+                : Stream.concat(login.account().tags().stream(), internal.tags().stream())
+                        .distinct()
+                        .toList();
     }
 
     /** For what takes the tag administrator. @param what follows "access to" in the refusal */
     public void administer(String what) {
-        if (user != null && !permissions.hasTag(user, UserDefinition.ADMINISTRATOR)) {
-            throw new AccessRefusedException(what + ", which is for administrators,", user);
+        Subject who = subject;
+        if (who != null && (who.isExpired().getAsBoolean() || !tags().contains(UserDefinition.ADMINISTRATOR))) {
+            throw refusal(who, what + ", which is for administrators,", null);
         }
     }
 
     /** The only {@code user_id} that the user's own messages may have; null if they may have any. */
     public @Nullable String onlyUserId() {
-        return user == null || permissions.hasTag(user, IMPERSONATOR) ? null : user.value();
+        Subject who = subject;
+        return who == null || tags().contains(IMPERSONATOR)
+                ? null
+                : who.login().user().value();
     }
 
     /** For making the broker publish messages that have this {@code user_id}. */
     public void publishAs(String userId) {
-        if (user != null && !user.value().equals(userId) && !permissions.hasTag(user, IMPERSONATOR)) {
+        String only = onlyUserId();
+        if (only != null && !only.equals(userId)) {
             administer("the user_id '" + userId + "'");
         }
     }
@@ -137,7 +225,7 @@ public final class UserRights {
     }
 
     private void refuseIfPassive(VhostName vhost) {
-        if (permissions.isPassive(vhost)) {
+        if (image().role(vhost) == Replication.Role.PASSIVE) {
             throw new AccessRefusedException(vhost);
         }
     }
@@ -173,35 +261,110 @@ public final class UserRights {
     }
 
     private void checkTopic(Permission permission, ExchangeName exchange, String key) {
-        if (user != null && hasTopics(exchange) && !permissions.allowsTopic(user, permission, exchange, key)) {
-            throw new AccessRefusedException("topic '" + key + "' in exchange " + exchange, user);
+        Subject who = subject;
+        if (who == null || !hasTopics(exchange)) {
+            return;
+        }
+        Question question = Question.topic(exchange.vhost(), exchange.value(), permission, key);
+        if (who.asked() != null && image().exchange(exchange) == null && awaited.size() < AWAITED_MAX && awaited.add(exchange)) {
+            // Another node may have declared it just now, with a type that has no topics.
+            await(new AnswerPendingException(
+                    permissions.definitions().upToDate().<Void>handle((image, thrown) -> null)));
+            checkTopic(permission, exchange, key);
+        } else {
+            check(who, question);
         }
     }
 
+    /** Whether keys are checked at this exchange. One that this node does not know yet may be a topic exchange. */
     private boolean hasTopics(ExchangeName exchange) {
-        return user != null && permissions.hasTopics(user, exchange);
+        Subject who = subject;
+        if (who == null || exchange.value().isEmpty()) {
+            return false;
+        }
+        DefinitionsImage image = image();
+        Login login = who.login();
+        if (login.hasInternalRights()
+                && image.topicPermission(login.user(), exchange.vhost(), exchange.value()) == null) {
+            return false;
+        }
+        ExchangeDefinition known = image.exchange(exchange);
+        return known == null || known.type().equals("topic");
     }
 
     private void check(Permission permission, QueueName queue) {
+        Subject who = subject;
+        if (who == null) {
+            return;
+        }
         // To write is to bind or unbind. The vhost refuses a new binding, and an old one must be removable.
-        if (user != null && permission != Permission.WRITE) {
+        if (permission != Permission.WRITE) {
             QueueKind kind = QueueKind.of(queue);
             if (kind == QueueKind.DELAY) {
-                throw new AccessRefusedException("internal queue " + queue, user);
+                throw refusal(who, "internal queue " + queue, null);
             } else if (kind == QueueKind.STANDBY) {
                 administer("internal queue " + queue);
             }
         }
-        if (user != null && !permissions.allows(user, permission, queue)) {
-            throw new AccessRefusedException("queue " + queue, user);
-        }
+        check(who, Question.resource(Question.Kind.QUEUE, queue.vhost(), queue.value(), permission));
     }
 
     private void check(Permission permission, ExchangeName exchange) {
-        if (user != null && !permissions.allows(user, permission, exchange)) {
-            String shown = exchange.value().isEmpty() ? Permissions.DEFAULT_EXCHANGE : exchange.value();
-            throw new AccessRefusedException("exchange '" + shown + "' in vhost '" + exchange.vhost() + "'", user);
+        Subject who = subject;
+        if (who != null) {
+            check(who, Question.resource(Question.Kind.EXCHANGE, exchange.vhost(), exchange.value(), permission));
         }
+    }
+
+    private void check(Subject who, Question question) {
+        if (!allows(question)) {
+            throw refusal(who, question.shown(), who.rights().missing(question));
+        }
+    }
+
+    /** The backend's answer, without the rules for internal queues and passive vhosts. It throws only for an outage. */
+    public boolean allows(Question question) {
+        while (true) {
+            Subject who = subject;
+            if (who == null || who.isExpired().getAsBoolean()) {
+                return who == null;
+            }
+            try {
+                return who.allows(question);
+            } catch (AnswerPendingException pending) {
+                await(pending);
+            } catch (BackendUnavailableException outage) {
+                throw new AccessRefusedException(question.shown(), who.login().user(), outage.getMessage(), outage);
+            }
+        }
+    }
+
+    /** Whether only a server knows the answer. */
+    public boolean needsAsking(Question question) {
+        Subject who = subject;
+        return who != null && who.rights().known(question) == null;
+    }
+
+    /** See {@link Rights#scopesIn}. */
+    public List<Scope> scopesIn(VhostName vhost) {
+        Subject who = subject;
+        return who == null ? List.of() : who.rights().scopesIn(vhost);
+    }
+
+    private void await(AnswerPendingException pending) {
+        if (waiter == null) {
+            throw pending;
+        }
+        waiter.accept(pending.answered());
+    }
+
+    private static AccessRefusedException refusal(Subject who, String what, @Nullable String reason) {
+        return new AccessRefusedException(
+                what, who.login().user(), who.isExpired().getAsBoolean() ? "the token has expired" : reason, null);
+    }
+
+    private DefinitionsImage image() {
+        return permissions.definitions().image();
     }
 
     /** As the broker names what it declares: the permission must be for the name that the object gets. */

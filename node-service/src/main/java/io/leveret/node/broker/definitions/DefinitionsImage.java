@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
@@ -109,9 +110,14 @@ public final class DefinitionsImage {
     }
 
     /** Whether the user exists, and has this tag. */
-    public boolean hasTag(UserName name, String tag) {
-        UserDefinition user = users.get(name);
-        return user != null && user.tags().contains(tag);
+    public boolean hasTag(Creator creator, String tag) {
+        Creator.Grant grant = creator.grant();
+        boolean isGranted = grant != null && grant.tags().contains(tag);
+        if (!creator.hasInternalRights()) {
+            return isGranted;
+        }
+        UserDefinition user = users.get(creator.name());
+        return user != null && (isGranted || user.tags().contains(tag));
     }
 
     /** All users by name. */

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -44,6 +45,8 @@ final class InternalCodec {
     private static final String STARTED_AT = "started-at";
     private static final String HELD = "held";
     private static final String AUTHOR = "author";
+    private static final String AUTHOR_BACKEND = "author_backend";
+    private static final String AUTHOR_TAGS = "author_tags";
     private static final String HISTORY = "history";
 
     private InternalCodec() {}
@@ -112,9 +115,14 @@ final class InternalCodec {
                 DRAINING, migration.draining(),
                 STARTED_AT, migration.startedAtMillis(),
                 HELD, migration.held()));
-        UserName author = migration.author();
+        Creator author = migration.author();
         if (author != null) {
-            value.put(AUTHOR, author.value());
+            value.put(AUTHOR, author.name().value());
+            Creator.Grant grant = author.grant();
+            if (grant != null) {
+                value.put(AUTHOR_BACKEND, grant.backend());
+                value.put(AUTHOR_TAGS, grant.tags());
+            }
         }
         return new Global(ReservedNames.MIGRATION, value);
     }
@@ -262,8 +270,15 @@ final class InternalCodec {
                 number(value, STARTED_AT),
                 List.copyOf(held),
                 value.get(AUTHOR) instanceof String name && !name.isEmpty() && ShortString.fits(name)
-                        ? new UserName(name)
+                        ? new Creator(new UserName(name), grant(value))
                         : null);
+    }
+
+    /** A migration takes only a tag, so there are no scopes. */
+    private static Creator.@Nullable Grant grant(Map<?, ?> migration) {
+        return migration.get(AUTHOR_BACKEND) instanceof String backend
+                ? new Creator.Grant(backend, texts(migration, AUTHOR_TAGS), List.of())
+                : null;
     }
 
     private static Map<?, ?> table(@Nullable Object value) {

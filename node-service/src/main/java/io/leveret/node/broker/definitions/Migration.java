@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ public record Migration(
         List<String> draining,
         long startedAtMillis,
         List<Map<String, Object>> held,
-        @Nullable UserName author) {
+        @Nullable Creator author) {
     /** All messages of matching queues are taken, too. */
     public Migration draining(String pattern) {
         List<String> patterns = new ArrayList<>(draining);
@@ -41,7 +42,7 @@ public record Migration(
     }
 
     /** The same migration with another author. */
-    public Migration by(@Nullable UserName user) {
+    public Migration by(@Nullable Creator user) {
         return new Migration(source, brokers, isBack, draining, startedAtMillis, held, user);
     }
 

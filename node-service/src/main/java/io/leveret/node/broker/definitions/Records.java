@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes single definitions as their fields, in the order of the record. Changes and images both use it. */
 final class Records {
+
+    /** No user has an empty name. */
+    private static final String EXTERNAL_CREATOR = "";
 
     private Records() {}
 
@@ -107,8 +111,17 @@ final class Records {
         out.putText(parameter.component());
         out.putText(parameter.name());
         FieldValues.write(out, parameter.value());
-        UserName creator = parameter.creator();
-        out.putOptionalText(creator == null ? null : creator.value());
+        Creator creator = parameter.creator();
+        Creator.Grant grant = creator == null ? null : creator.grant();
+        if (creator == null || grant == null) {
+            out.putOptionalText(creator == null ? null : creator.name().value());
+        } else {
+            out.putOptionalText(EXTERNAL_CREATOR);
+            out.putText(creator.name().value());
+            out.putText(grant.backend());
+            out.putList(grant.tags(), RecordWriter::putText);
+            out.putList(grant.scopes(), RecordWriter::putText);
+        }
     }
 
     /** Format 1 did not store the creator. */
@@ -121,8 +134,17 @@ final class Records {
         String component = in.getText();
         String name = in.getText();
         Object value = present(in);
-        String creator = in.getOptionalText();
-        return new ParameterDefinition(vhost, component, name, value, creator == null ? null : new UserName(creator));
+        return new ParameterDefinition(vhost, component, name, value, creator(in));
+    }
+
+    private static @Nullable Creator creator(RecordReader in) {
+        String name = in.getOptionalText();
+        if (!EXTERNAL_CREATOR.equals(name)) {
+            return name == null ? null : new Creator(new UserName(name));
+        }
+        return new Creator(
+                new UserName(in.getText()),
+                new Creator.Grant(in.getText(), in.getList(RecordReader::getText), in.getList(RecordReader::getText)));
     }
 
     static void write(RecordWriter out, ExchangeDefinition exchange) {

@@ -37,7 +37,9 @@ public enum Feature {
     EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down"),
 
     /** An older node drops the zones of nodes, and takes a {@link ReplicaMove} for a bridge. */
-    REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance");
+    REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance"),
+    /** An older node cannot read the grant of an author, or takes the author for an internal user. */
+    EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations");
 
     private final String description;
 

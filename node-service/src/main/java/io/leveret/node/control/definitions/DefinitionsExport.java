@@ -1,5 +1,6 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -119,13 +120,18 @@ public final class DefinitionsExport {
     }
 
     private static ParameterView exported(ParameterDefinition parameter) {
-        UserName author = parameter.creator();
+        Creator author = parameter.creator();
+        Creator.Grant grant = author == null ? null : author.grant();
         return new ParameterView(
                 parameter.value(),
                 parameter.vhost().value(),
                 parameter.component(),
                 parameter.name(),
-                author == null ? null : author.value());
+                author == null ? null : author.toString(),
+                author == null || grant == null
+                        ? null
+                        : new ParameterView.ExternalAuthor(
+                                author.name().value(), grant.backend(), grant.tags(), grant.scopes()));
     }
 
     private static List<PolicyView> policies(DefinitionsImage image, Collection<VhostName> vhosts) {

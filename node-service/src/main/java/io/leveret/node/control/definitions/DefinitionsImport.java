@@ -1,5 +1,6 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.model.NodeName;
 import io.leveret.model.UserName;
 import io.leveret.model.view.ImportReport;
@@ -68,7 +69,7 @@ public final class DefinitionsImport {
                 .map(NodeName::value)
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
-        ImportedSettings settings = new ImportedSettings(file, plan, new ImportNotes(nodes));
+        ImportedSettings settings = new ImportedSettings(file, plan, new ImportNotes(nodes), new FeatureFlags(cluster));
         new ImportedAccess(file, plan, scope.newVhosts(), scope.randomness()).read(importer);
         settings.readBeforeQueues();
         new ImportedTopology(plan).read(file);

@@ -82,7 +82,7 @@ public final class DefinitionsResource {
         DefinitionsImport planned = DefinitionsImport.plan(
                 resources.writable(),
                 request.flag("restore") ? objects : objects.withoutReservedQueues(),
-                request.user());
+                request.permissionHolder());
         boolean isDryRun = request.flag("dry-run");
         boolean isReported = isDryRun || request.flag("report");
         if (planned.isRefused()) {

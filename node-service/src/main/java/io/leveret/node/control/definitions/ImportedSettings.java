@@ -1,5 +1,8 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -24,13 +27,16 @@ final class ImportedSettings {
     private static final String VHOST_LIMITS = "vhost-limits";
     private static final String VALUE = "value";
     private static final String AUTHOR = "author";
+    private static final String EXTERNAL_AUTHOR = "external_author";
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
     private final ImportNotes notes;
+    private final FeatureFlags flags;
     private final Set<VhostName> limited = new HashSet<>();
 
-    ImportedSettings(DefinitionsFile file, ImportPlan plan, ImportNotes notes) {
+    ImportedSettings(DefinitionsFile file, ImportPlan plan, ImportNotes notes, FeatureFlags flags) {
+        this.flags = flags;
         this.file = file;
         this.plan = plan;
         this.notes = notes;
@@ -85,12 +91,12 @@ final class ImportedSettings {
             plan.add(entry, put(vhost, component, entry.addressableName(), asObject(value)));
         } else if (ParameterResource.COMPONENTS.contains(component)) {
             String name = entry.addressableName();
-            UserName author = author(entry, plan.image().parameter(vhost, component, name));
+            Creator author = author(entry, plan.image().parameter(vhost, component, name));
             plan.add(
                     entry,
                     new DefinitionChange.PutParameter(
                             ParameterResource.definition(vhost, component, name, value, author)));
-            if (author != null && plan.image().user(author) == null) {
+            if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
                 entry.note("it has no rights in this cluster, because its author '" + author + "' is not a user here");
             }
         } else {
@@ -99,11 +105,31 @@ final class ImportedSettings {
     }
 
     /** An import never gives a parameter more rights. A new one that names no author is the operator's. */
-    private static @Nullable UserName author(ImportEntry entry, @Nullable ParameterDefinition current) {
+    private @Nullable Creator author(ImportEntry entry, @Nullable ParameterDefinition current) {
+        if (entry.json().hasNonNull(EXTERNAL_AUTHOR)) {
+            return externalAuthor(entry.json().path(EXTERNAL_AUTHOR));
+        }
         if (entry.json().hasNonNull(AUTHOR)) {
-            return new UserName(entry.text(AUTHOR));
+            return new Creator(new UserName(entry.text(AUTHOR)));
         }
         return current == null ? null : current.creator();
+    }
+
+    private Creator externalAuthor(JsonNode author) {
+        if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
+            throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs the feature flag "
+                    + Feature.EXTERNAL_AUTHORS.flag() + ". Upgrade all nodes first");
+        }
+        if (!author.path("backend").isString() || !author.path("name").isString()) {
+            throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs a name and a backend");
+        }
+        Creator.Grant grant = new Creator.Grant(
+                author.path("backend").asString(), texts(author.path("tags")), texts(author.path("scopes")));
+        return new Creator(new UserName(author.path("name").asString()), grant);
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.values().stream().map(each -> each.asString("")).toList();
     }
 
     /** The limits in a vhost count unless the file has them as a parameter, too. */

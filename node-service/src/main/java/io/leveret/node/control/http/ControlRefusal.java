@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +46,20 @@ public final class ControlRefusal extends RuntimeException {
         return new ControlRefusal(401, "not_authorised", "Access refused.");
     }
 
+    public static ControlRefusal loginFailed() {
+        return new ControlRefusal(401, "not_authorised", "Login failed");
+    }
+
+    /** Not 503, because another node would hardly do better, and this one is healthy. */
+    static ControlRefusal of(BackendUnavailableException outage) {
+        return new ControlRefusal(502, "auth_backend_unavailable", String.valueOf(outage.getMessage()));
+    }
+
     static ControlRefusal of(AccessRefusedException refused) {
+        BackendUnavailableException outage = refused.outage();
+        if (outage != null) {
+            return of(outage);
+        }
         return refused.isPassive() ? badRequest(String.valueOf(refused.getMessage())) : accessRefused();
     }
 
@@ -55,6 +69,8 @@ public final class ControlRefusal extends RuntimeException {
             return refusal;
         } else if (thrown instanceof AccessRefusedException refused) {
             return of(refused);
+        } else if (thrown instanceof BackendUnavailableException outage) {
+            return of(outage);
         }
         // Names and definitions refuse wrong values in this way, with a sentence for the user.
         return thrown instanceof IllegalArgumentException ? badRequest(String.valueOf(thrown.getMessage())) : null;

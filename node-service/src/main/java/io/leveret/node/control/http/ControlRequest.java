@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.broker.auth.Login;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import java.util.Map;
@@ -11,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  * A request with a valid signature.
  *
  * @param parts the values of the route's variables in the path, decoded
- * @param user the user who sends the request; null for the operator, who may do everything
+ * @param login the user who sends the request; null for the operator, who may do everything
  * @param memory what the request may take for its answer
  */
 public record ControlRequest(
@@ -20,13 +21,18 @@ public record ControlRequest(
         Map<String, String> query,
         Map<String, String> headers,
         byte[] body,
-        @Nullable UserName user,
+        @Nullable Login login,
         RequestMemory memory) {
     private static final String OPERATOR = "rmq-cli";
 
     /** Who makes the change, as events name it. */
     public String author() {
-        return user == null ? OPERATOR : user.value();
+        return login == null ? OPERATOR : login.user().value();
+    }
+
+    /** The user who sends the request, if internal permissions count for that one. */
+    public @Nullable UserName permissionHolder() {
+        return login != null && login.hasInternalRights() ? login.user() : null;
     }
 
     public String part(String variable) {

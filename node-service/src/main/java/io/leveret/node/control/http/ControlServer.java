@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.model.control.AuthenticatedUser;
 import io.leveret.model.server.AnyHostName;
 import io.leveret.node.runtime.ListenException;
 import jakarta.servlet.http.HttpServlet;
@@ -15,6 +16,8 @@ import org.springframework.boot.web.server.WebServerException;
 public final class ControlServer implements AutoCloseable {
     /** These come out of the file descriptors that the AMQP server leaves free. */
     private static final int SOCKETS_MAX = 400;
+
+    private static final int HEADER_BYTES_MAX = AuthenticatedUser.External.TICKET_MAX + (8 << 10);
 
     private final WebServer server;
 
@@ -39,6 +42,7 @@ public final class ControlServer implements AutoCloseable {
             AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
             protocol.setMinSpareThreads(1);
             protocol.setMaxConnections(SOCKETS_MAX);
+            connector.setProperty("maxHttpRequestHeaderSize", String.valueOf(HEADER_BYTES_MAX));
         });
         server = factory.getWebServer(context -> {
             context.addServlet("control", api).addMapping("/control/*");

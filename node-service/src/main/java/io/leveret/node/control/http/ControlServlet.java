@@ -1,5 +1,6 @@
 package io.leveret.node.control.http;
 
+import io.leveret.node.broker.auth.Login;
 import io.leveret.model.UserName;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
@@ -44,11 +45,13 @@ public final class ControlServlet extends HttpServlet {
     private static final int UNSIGNED_BYTES_MAX = 64 << 10;
 
     private final transient RequestGuard guard;
+    private final transient Tickets tickets;
     private final transient Routes routes;
     private final transient Supplier<MessagePool> memory;
 
-    public ControlServlet(RequestGuard guard, Routes routes, Supplier<MessagePool> memory) {
+    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, Supplier<MessagePool> memory) {
         this.guard = guard;
+        this.tickets = tickets;
         this.routes = routes;
         this.memory = memory;
     }
@@ -114,7 +117,7 @@ public final class ControlServlet extends HttpServlet {
         Routes.Match match = routes.find(request.getMethod(), path);
         BodyLimits.check(body, path.get(0).equals("definitions"), HeapShare.heapBytes());
         ControlRequest signed = new ControlRequest(
-                request.getMethod(), match.parts(), query(query), headers(request), body, user(user), share);
+                request.getMethod(), match.parts(), query(query), headers(request), body, login(user), share);
         return match.handler().handle(signed);
     }
 
@@ -148,8 +151,8 @@ public final class ControlServlet extends HttpServlet {
         return headers;
     }
 
-    private static @Nullable UserName user(String header) {
-        return header.isEmpty() ? null : new UserName(decoded(header));
+    private @Nullable Login login(String header) {
+        return header.isEmpty() ? null : tickets.login(decoded(header));
     }
 
     /** The segments after {@code /control}, decoded once. */

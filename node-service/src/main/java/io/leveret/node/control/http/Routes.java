@@ -54,7 +54,7 @@ public final class Routes {
     /** Adds a route that refuses every user, and serves only the command line. */
     public Routes addForOperator(String method, String path, Handler handler) {
         return add(method, path, request -> {
-            if (request.user() != null) {
+            if (request.login() != null) {
                 throw ControlRefusal.accessRefused();
             }
             return handler.handle(request);

@@ -1,5 +1,6 @@
 package io.leveret.node.control.migration;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -174,7 +175,7 @@ public final class MigrationResource {
 
     /** The links go on with the rights of the request's user. */
     private void store(ControlRequest request, Migration migration) {
-        resources.change(new DefinitionChange.SetMigration(migration.by(request.user())));
+        resources.change(new DefinitionChange.SetMigration(migration.by(resources.creator(request, rights -> List.of()))));
     }
 
     private Answer start(ControlRequest request) {
@@ -214,7 +215,7 @@ public final class MigrationResource {
 
     /** If not, the links have stopped, and another start takes the migration over. */
     static boolean isAuthorAdministrator(Migration migration, DefinitionsImage image) {
-        UserName author = migration.author();
+        Creator author = migration.author();
         return author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR);
     }
 

@@ -57,7 +57,7 @@ public final class BackupResource {
     record Page(List<BackupMessage> messages, QueuePage.@Nullable Cursor next) {}
 
     private QueuePlacement placement(ControlRequest request) {
-        if (request.user() != null) {
+        if (request.login() != null) {
             throw ControlRefusal.accessRefused();
         }
         QueuePlacement queue =

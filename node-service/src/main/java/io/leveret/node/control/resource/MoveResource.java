@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.auth.AnswerPendingException;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
@@ -73,9 +75,8 @@ public final class MoveResource {
             throw ControlRefusal.badRequest(Values.invalid("action", action, "one of " + ACTIONS));
         }
         MoveRequest asked = request.json(MoveRequest.class);
-        UserName author = author(request);
-        UserRights rights = new UserRights(resources.scope().permissions(), author);
-        checkRights(rights, name, asked);
+        Login author = author(request);
+        checkRights(resources.rightsOf(author), name, asked);
         Delegation nodes = new Delegation(resources.cluster());
         QueuePlacement queue = nodes.queue(name);
         String fault = fault(asked, name, nodes.image());
@@ -83,14 +84,14 @@ public final class MoveResource {
             throw ControlRefusal.badRequest(fault);
         }
         String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "moves")
-                + (author == null ? "" : "?" + AUTHOR + "=" + PercentEncoding.encode(author.value()));
-        return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked, rights));
+                + (author == null ? "" : "?" + AUTHOR + "=" + PercentEncoding.encode(resources.tickets().caller(author)));
+        return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked, author));
     }
 
     /** A node hands a request over as the operator, and names the user in the query. */
-    private static @Nullable UserName author(ControlRequest request) {
+    private @Nullable Login author(ControlRequest request) {
         String named = request.query().get(AUTHOR);
-        return request.user() != null || named == null ? request.user() : new UserName(named);
+        return request.login() != null || named == null ? request.login() : resources.tickets().login(named);
     }
 
     private static void checkRights(UserRights rights, QueueName source, MoveRequest asked) {
@@ -107,6 +108,8 @@ public final class MoveResource {
             return null;
         } catch (AccessRefusedException e) {
             return e.getMessage();
+        } catch (AnswerPendingException e) {
+            return null; // it was allowed a moment ago, and a later round gets the answer
         }
     }
 
@@ -149,8 +152,9 @@ public final class MoveResource {
         return QueueSettings.of(queue.arguments(), policy.definition()).isDeadLettering();
     }
 
-    private Answer startHere(QueuePlacement queue, MoveRequest asked, UserRights rights) {
+    private Answer startHere(QueuePlacement queue, MoveRequest asked, @Nullable Login author) {
         ControlScope scope = resources.scope();
+        UserRights rights = author == null ? resources.rightsOf(null) : scope.authenticator().rightsOf(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NOBODY));
         long ready = Await.result(source.counts()).ready();

@@ -104,7 +104,7 @@ public final class NodeResource {
         NodeName asking = new NodeName(request.part("node"));
         String cluster = request.query().get("cluster");
         return answered(() -> {
-            if (cluster != null && request.user() == null) {
+            if (cluster != null && request.login() == null) {
                 member.calledBy(asking, cluster, request.query().get("control"));
             }
             return Answer.of(question.apply(member, asking));

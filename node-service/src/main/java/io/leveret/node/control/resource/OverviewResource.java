@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.model.RabbitMq;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -57,25 +58,23 @@ public final class OverviewResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         DefinitionsImage definitions = image.definitions();
-        UserName user = request.user();
+        UserRights rights = resources.rightsInCluster(request);
         boolean isPlain = request.flag("disable_stats");
         Selection all = Selection.ALL.withSamples(request);
-        if (user == null
-                || definitions.hasTag(user, UserDefinition.MONITORING)
-                || definitions.hasTag(user, UserDefinition.ADMINISTRATOR)) {
+        if (request.login() == null
+                || rights.tags().contains(UserDefinition.MONITORING)
+                || rights.tags().contains(UserDefinition.ADMINISTRATOR)) {
             List<NodeReport> reports = isPlain
                     ? List.of()
                     : cluster.reports(ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE), all);
             return Answer.of(overview(image, definitions.vhosts().keySet(), Totals.sum(reports), reports, isPlain));
         }
-        List<VhostName> own = definitions.vhosts().keySet().stream()
-                .filter(vhost -> definitions.permission(user, vhost) != null)
-                .toList();
+        List<VhostName> own = rights.enterable(definitions.vhosts().keySet());
         Set<Part> parts = ClusterView.recentIfAllowed(
                 request, Part.QUEUES, Part.BY_VHOST, Part.CONNECTIONS, Part.CHANNELS, Part.NODE);
         List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, ofVhosts(all, own, image, request));
         Set<String> names = own.stream().map(VhostName::value).collect(Collectors.toSet());
-        return Answer.of(overview(image, own, Totals.seenBy(user.value(), names::contains, reports), reports, isPlain));
+        return Answer.of(overview(image, own, Totals.seenBy(request.author(), names::contains, reports), reports, isPlain));
     }
 
     /** Samples are computed queue by queue. A page asks for them at each refresh, so it gets none for too many queues. */

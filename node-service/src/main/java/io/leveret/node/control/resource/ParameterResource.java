@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.definition.Creator;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -115,14 +116,14 @@ public final class ParameterResource {
             throw ControlRefusal.noVhost();
         }
         refuseIfStatic(vhost, request.part("component"), request.part("name"));
-        ParameterDefinition asked =
-                definition(vhost, request.part("component"), request.part("name"), value, request.user());
+        ParameterDefinition valid = definition(vhost, request.part("component"), request.part("name"), value, null);
+        ParameterDefinition asked = valid.by(resources.creator(request, user -> ParameterGrant.scopes(valid, user)));
         return resources.put(
                 request, new DefinitionChange.PutParameter(rights(request).saved(asked, current(request))));
     }
 
     private ParameterRights rights(ControlRequest request) {
-        return new ParameterRights(resources.scope().permissions(), request.user());
+        return new ParameterRights(resources.scope().permissions(), resources.rightsInCluster(request));
     }
 
     private @Nullable ParameterDefinition current(ControlRequest request) {
@@ -138,7 +139,7 @@ public final class ParameterResource {
 
     /** A valid parameter of a known component. @param creator null for the operator */
     public static ParameterDefinition definition(
-            VhostName vhost, String component, String name, JsonNode value, @Nullable UserName creator) {
+            VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
         if (!COMPONENTS.contains(component)) {
             throw ControlRefusal.badRequest("Validation failed\n\ncomponent " + component + " not found\n");
         }

@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.definition.Creator;
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.model.UserName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.BridgeRights;
@@ -26,30 +28,30 @@ final class ParameterRights {
             Set.of(DefinitionsImage.CLUSTER_NAME, FirstDefinitions.CLUSTER_ID);
 
     private final BridgeRights rights;
-    private final @Nullable UserName user;
+    private final UserRights user;
 
-    /** @param user who asks; null for the operator */
-    ParameterRights(Permissions permissions, @Nullable UserName user) {
+    /** @param user who asks */
+    ParameterRights(Permissions permissions, UserRights user) {
         this.rights = new BridgeRights(permissions);
         this.user = user;
     }
 
     void checkGlobal(String name) {
         if (GLOBALS_OF_ADMINISTRATORS.contains(name)) {
-            rights.of(user).administer("global parameter '" + name + "'");
+            user.administer("global parameter '" + name + "'");
         }
     }
 
     /** For setting, replacing and deleting this parameter. */
     void checkChange(@Nullable ParameterDefinition parameter) {
         if (parameter != null && ParameterDefinition.isForAdministrators(parameter.component(), parameter.value())) {
-            rights.of(user).administer(parameter.component() + " '" + parameter.name() + "'");
+            user.administer(parameter.component() + " '" + parameter.name() + "'");
         }
     }
 
     /**
      * The parameter to store. To pause or resume a shovel, or to send the same value again, does not lend it the rights
-     * of who does that. Only the operator takes a parameter over by setting its value again.
+     * of who does that. Only the operator takes a parameter over by setting its value again, and an external author renews its grant so.
      *
      * @param asked is valid, and has the user as its creator
      */
@@ -58,7 +60,7 @@ final class ParameterRights {
         checkChange(asked);
         if (current != null
                 && withoutPause(asked).equals(withoutPause(current))
-                && !(user == null && asked.value().equals(current.value()))) {
+                && !(mayTakeOver(asked.creator(), current) && asked.value().equals(current.value()))) {
             return asked.by(current.creator());
         }
         String refusal = refusal(asked);
@@ -66,6 +68,10 @@ final class ParameterRights {
             throw ControlRefusal.badRequest("Validation failed\n\n" + refusal + "\n");
         }
         return asked;
+    }
+
+    private static boolean mayTakeOver(@Nullable Creator who, ParameterDefinition current) {
+        return who == null || (who.grant() != null && who.isSameUser(current.creator()));
     }
 
     private static Object withoutPause(ParameterDefinition parameter) {
@@ -84,10 +90,13 @@ final class ParameterRights {
         }
         try {
             if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
-                UpstreamReader.localVhosts(parameter).forEach(rights.of(user)::enter);
+                UpstreamReader.localVhosts(parameter).forEach(user::enter);
             }
             return null;
         } catch (AccessRefusedException e) {
+            if (e.outage() != null) {
+                throw e;
+            }
             return e.getMessage();
         }
     }

@@ -230,7 +230,7 @@ public final class QueueResource {
         QueueName name = name(request);
         checkThere(name);
         resources.rights(request).deleteQueue(name);
-        boolean isOperator = request.user() == null;
+        boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {
             // The operator may delete an exclusive queue of any connection.
             return resources.put(request, new DefinitionChange.DeleteQueue(name));
@@ -245,7 +245,7 @@ public final class QueueResource {
         QueueName name = name(request);
         resources.rights(request).readQueue(name);
         checkThere(name);
-        if (request.user() == null) {
+        if (request.login() == null) {
             // Catches up, because a new queue is defined a moment before it has a handle.
             resources.cluster().image();
             var handle = resources.scope().queues().find(name);

@@ -87,7 +87,7 @@ public final class RecordedRoutes {
         if (List.of(Author.PAGE, Author.API, Author.NODE).contains(given)) {
             return given;
         }
-        return request.user() == null ? Author.CLI : Author.ADMIN;
+        return request.login() == null ? Author.CLI : Author.ADMIN;
     }
 
     /** One request, from before its change until after it. */

@@ -1,5 +1,10 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.definition.Creator;
+import io.leveret.node.broker.auth.Login;
+import io.leveret.node.control.http.Tickets;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.UserRights;
@@ -27,8 +32,10 @@ public final class Resources {
 
     private final NodeControl node;
     private final PeerControl peers;
+    private final Tickets tickets;
 
-    public Resources(NodeControl node, PeerControl peers) {
+    public Resources(NodeControl node, PeerControl peers, Tickets tickets) {
+        this.tickets = tickets;
         this.node = node;
         this.peers = peers;
     }
@@ -39,6 +46,10 @@ public final class Resources {
 
     PeerControl peers() {
         return peers;
+    }
+
+    Tickets tickets() {
+        return tickets;
     }
 
     NodeControl node() {
@@ -56,7 +67,7 @@ public final class Resources {
 
     /** What the request's user may do in its vhost. A missing vhost is 404, although nobody has permissions in it. */
     UserRights rights(ControlRequest request) {
-        if (request.user() != null
+        if (request.login() != null
                 && scope().store().image().vhost(request.vhost()) == null
                 && cluster().image().definitions().vhost(request.vhost()) == null) {
             throw ControlRefusal.noVhost();
@@ -66,7 +77,33 @@ public final class Resources {
 
     /** What the request's user may do, also where its vhost does not exist yet. */
     UserRights rightsInCluster(ControlRequest request) {
-        return new UserRights(scope().permissions(), request.user());
+        return rightsOf(request.login());
+    }
+
+    /** Their checks block while a backend is asked. @param login null for the operator */
+    UserRights rightsOf(@Nullable Login login) {
+        return login == null
+                ? new UserRights(scope().permissions(), null)
+                : scope().authenticator().rightsOf(login).waiting(Await::result);
+    }
+
+    /**
+     * The request's user as the author of something that runs later; null for the operator.
+     *
+     * @param scopes finds what to store of an external backend's rights
+     */
+    public @Nullable Creator creator(ControlRequest request, Function<UserRights, List<String>> scopes) {
+        Login login = request.login();
+        if (login == null) {
+            return null;
+        }
+        List<String> tags = login.account().tags();
+        if (login.hasInternalRights() && tags.isEmpty()) {
+            return new Creator(login.user());
+        }
+        require(Feature.EXTERNAL_AUTHORS);
+        List<String> stored = login.hasInternalRights() ? List.of() : scopes.apply(rightsOf(login));
+        return new Creator(login.user(), new Creator.Grant(login.link().toString(), tags, stored));
     }
 
     public ClusterView cluster() {

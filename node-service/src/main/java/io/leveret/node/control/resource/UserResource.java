@@ -40,12 +40,10 @@ public final class UserResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "authenticate", this::authenticate)
-                .add("GET", "users", this::all)
+        routes.add("GET", "users", this::all)
                 .add("GET", "users/without-permissions", this::withoutPermissions)
                 .add("POST", "users/bulk-delete", this::bulkDelete)
                 .add("GET", "users/{user}", this::one)
-                .add("GET", "users/{user}/rights", this::rights)
                 .add("PUT", "users/{user}", this::put)
                 .add("DELETE", "users/{user}", this::delete)
                 .add("GET", "user-limits", this::allLimits)
@@ -59,57 +57,6 @@ public final class UserResource {
             return new UserName(part);
         } catch (IllegalArgumentException e) {
             throw ControlRefusal.badRequest(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private Answer authenticate(ControlRequest request) {
-        Credentials credentials = request.json(Credentials.class);
-        byte[] password = credentials.password().getBytes(StandardCharsets.UTF_8);
-        Authenticator authenticator = resources.scope().authenticator();
-        InetAddress from = address(credentials.peerHost());
-        Login login = Await.result(authenticator.logIn(credentials.username(), password, from));
-        // The operator checks a password for another client. All others log in.
-        if (!request.query().containsKey("by")) {
-            authenticator.attempts().count(LoginAttempts.HTTP, from, credentials.username(), login != null);
-        }
-        if (login == null) {
-            throw new ControlRefusal(401, "not_authorised", "Login failed");
-        }
-        return rights(login.user(), resources.scope().store().image());
-    }
-
-    private Answer rights(ControlRequest request) {
-        return rights(name(request.part("user")), resources.cluster().image().definitions());
-    }
-
-    private static Answer rights(UserName name, DefinitionsImage image) {
-        UserDefinition user = image.user(name);
-        if (user == null) {
-            throw ControlRefusal.notFound();
-        }
-        List<String> vhosts = image.vhosts().keySet().stream()
-                .filter(vhost -> image.permission(name, vhost) != null)
-                .map(VhostName::value)
-                .toList();
-        return Answer.of(new AuthenticatedUser(name.value(), user.tags(), vhosts, stamp(user), null));
-    }
-
-    /** A digest, because it says nothing about the password's hash. */
-    private static String stamp(UserDefinition user) {
-        String account =
-                String.join("\n", user.passwordHash(), user.hashingAlgorithm(), String.join("\n", user.tags()));
-        return PasswordHash.of(account, new byte[SALT_BYTES]);
-    }
-
-    private static InetAddress address(String host) {
-        // Only literal addresses are accepted. Looking up a name would take time, and its owner could forge the answer.
-        if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
-            throw ControlRefusal.badRequest("peer_host is not an IP address: " + host);
-        }
-        try {
-            return InetAddress.getByName(host);
-        } catch (UnknownHostException e) {
-            throw ControlRefusal.badRequest("peer_host is not an IP address: " + host);
         }
     }
 

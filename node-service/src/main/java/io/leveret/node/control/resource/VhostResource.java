@@ -1,5 +1,6 @@
 package io.leveret.node.control.resource;
 
+import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
@@ -157,12 +158,13 @@ public final class VhostResource {
             addDefaults(request, name);
         }
         storeSettings(request, name, body, answer.status() == 201);
-        if (answer.status() == 201 && request.user() != null) {
+        UserName creator = request.permissionHolder();
+        if (answer.status() == 201 && creator != null) {
             // The user who creates a vhost gets all permissions in it.
             resources.change(
                     request,
                     new DefinitionChange.PutPermission(
-                            new PermissionDefinition(request.user(), name, EVERYTHING, EVERYTHING, EVERYTHING)));
+                            new PermissionDefinition(creator, name, EVERYTHING, EVERYTHING, EVERYTHING)));
         }
         return answer;
     }

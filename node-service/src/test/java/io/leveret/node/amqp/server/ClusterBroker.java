@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.broker.auth.ChainSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.NodeName;
@@ -125,7 +126,7 @@ final class ClusterBroker implements AutoCloseable {
                     new BrokerServices(
                             new VirtualHosts(new VhostServices(
                                     store, queues, loops.next(), randomness, TestPublishing.with(replies))),
-                            new Authenticator(store, Runnable::run, Set.of(), clock::nanoTime),
+                            new Authenticator(new Permissions(store), Runnable::run, ChainSettings.internal(Set.of()), clock, loops.next()),
                             new Permissions(store),
                             UsageElsewhere.NOWHERE,
                             new MessagePool(HeapShare.MESSAGES::bytes),

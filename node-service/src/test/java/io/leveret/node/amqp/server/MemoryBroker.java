@@ -1,5 +1,6 @@
 package io.leveret.node.amqp.server;
 
+import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -68,7 +69,9 @@ final class MemoryBroker implements AutoCloseable {
         define();
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(
                 definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
-        authenticator = new Authenticator(definitions, hashing, Set.of("guest"), System::nanoTime);
+        Permissions permissions = new Permissions(definitions);
+        authenticator = new Authenticator(
+                permissions, hashing, ChainSettings.internal(Set.of("guest")), new SystemClock(), loops.next());
         AmqpServerConfig amqp = settings.apply(new ListenerSettings()).on(port, "golden", "rabbit1@localhost/1");
         server = new ClientServer(
                 amqp.limits(),
@@ -76,7 +79,7 @@ final class MemoryBroker implements AutoCloseable {
                 new BrokerServices(
                         vhosts,
                         authenticator,
-                        new Permissions(definitions),
+                        permissions,
                         UsageElsewhere.NOWHERE,
                         memory,
                         this::askDisk),

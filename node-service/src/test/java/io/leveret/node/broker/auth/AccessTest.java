@@ -31,9 +31,9 @@ class AccessTest {
 
     private final ManualExecutor clock = new ManualExecutor();
     private final InMemoryDefinitions definitions = new InMemoryDefinitions();
-    private final Authenticator authenticator =
-            new Authenticator(definitions, Runnable::run, Set.of("guest"), clock::nanoTime);
     private final Permissions permissions = new Permissions(definitions);
+    private final Authenticator authenticator =
+            new Authenticator(permissions, Runnable::run, ChainSettings.internal(Set.of("guest")), clock, clock);
 
     @BeforeEach
     void users() {
@@ -50,6 +50,14 @@ class AccessTest {
     private void permit(String configure, String write, String read) {
         definitions.agree(
                 new DefinitionChange.PutPermission(new PermissionDefinition(RO, ROOT, configure, write, read)));
+    }
+
+    private boolean allows(UserName user, Permission permission, QueueName queue) {
+        return permissions.rights(user).known(Question.resource(Question.Kind.QUEUE, queue.vhost(), queue.value(), permission));
+    }
+
+    private boolean allows(UserName user, Permission permission, ExchangeName name) {
+        return permissions.rights(user).known(Question.resource(Question.Kind.EXCHANGE, name.vhost(), name.value(), permission));
     }
 
     private Login logIn(String user, String password, InetAddress from) {
@@ -113,34 +121,34 @@ class AccessTest {
     @Test
     void patternsMatchAnywhereAndAnEmptyOneAllowsNothing() {
         assertThat(permissions.mayEnter(RO, ROOT)).isFalse();
-        assertThat(permissions.allows(RO, Permission.READ, QueueName.of("/", "q")))
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "q")))
                 .isFalse();
         permit("", "^amq\\.default$", "q");
         assertThat(permissions.mayEnter(RO, ROOT)).isTrue();
-        assertThat(permissions.allows(RO, Permission.READ, QueueName.of("/", "a-q-z")))
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "a-q-z")))
                 .isTrue();
-        assertThat(permissions.allows(RO, Permission.READ, QueueName.of("/", "other")))
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "other")))
                 .isFalse();
-        assertThat(permissions.allows(RO, Permission.CONFIGURE, QueueName.of("/", "q")))
+        assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q")))
                 .isFalse();
-        assertThat(permissions.allows(RO, Permission.WRITE, ExchangeName.of("/", "")))
+        assertThat(allows(RO, Permission.WRITE, ExchangeName.of("/", "")))
                 .isTrue();
-        assertThat(permissions.allows(RO, Permission.WRITE, ExchangeName.of("/", "amq.fanout")))
+        assertThat(allows(RO, Permission.WRITE, ExchangeName.of("/", "amq.fanout")))
                 .isFalse();
     }
 
     @Test
     void aChangedPermissionCountsAtOnce() {
         permit("", "", ".*");
-        assertThat(permissions.allows(RO, Permission.WRITE, QueueName.of("/", "q")))
+        assertThat(allows(RO, Permission.WRITE, QueueName.of("/", "q")))
                 .isFalse();
         permit("(", ".*", ".*");
-        assertThat(permissions.allows(RO, Permission.WRITE, QueueName.of("/", "q")))
+        assertThat(allows(RO, Permission.WRITE, QueueName.of("/", "q")))
                 .isTrue();
-        assertThat(permissions.allows(RO, Permission.CONFIGURE, QueueName.of("/", "q")))
+        assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q")))
                 .isFalse();
         definitions.agree(new DefinitionChange.DeletePermission(RO, ROOT));
-        assertThat(permissions.allows(RO, Permission.READ, QueueName.of("/", "q")))
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "q")))
                 .isFalse();
     }
 
@@ -148,10 +156,10 @@ class AccessTest {
     void theCacheOfAnswersIsBounded() {
         permit("", "", "^q");
         for (int i = 0; i < 3000; i++) {
-            assertThat(permissions.allows(RO, Permission.READ, QueueName.of("/", "q" + i)))
+            assertThat(allows(RO, Permission.READ, QueueName.of("/", "q" + i)))
                     .isTrue();
         }
-        assertThat(permissions.allows(RO, Permission.READ, QueueName.of("/", "x")))
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "x")))
                 .isFalse();
     }
 
@@ -192,16 +200,16 @@ class AccessTest {
     @Test
     void aUserWithACertificateNeedsNoPasswordButMustExist() {
         assertThat(authenticator
-                        .logInVerified("nobody", HERE)
+                        .logIn("nobody", null, HERE)
                         .toCompletableFuture()
                         .join())
                 .isNotNull();
         assertThat(authenticator
-                        .logInVerified("nosuch", HERE)
+                        .logIn("nosuch", null, HERE)
                         .toCompletableFuture()
                         .join())
                 .isNull();
-        assertThat(authenticator.logInVerified("", HERE).toCompletableFuture().join())
+        assertThat(authenticator.logIn("", null, HERE).toCompletableFuture().join())
                 .isNull();
     }
 
@@ -209,13 +217,12 @@ class AccessTest {
     void aWrongPasswordIsHashedOnce() {
         AtomicInteger tasks = new AtomicInteger();
         Authenticator counting = new Authenticator(
-                definitions,
+ permissions,
                 task -> {
                     tasks.incrementAndGet();
                     task.run();
                 },
-                Set.of(),
-                clock::nanoTime);
+                ChainSettings.internal(Set.of()), clock, clock);
         assertThat(counting.logIn("ro", new byte[] {1}, HERE)
                         .toCompletableFuture()
                         .join())
@@ -250,12 +257,11 @@ class AccessTest {
     @Test
     void tooManyConcurrentLoginsFailTheStageInsteadOfThrowing() {
         Authenticator busy = new Authenticator(
-                definitions,
+ permissions,
                 task -> {
                     throw new RejectedExecutionException();
                 },
-                Set.of(),
-                clock::nanoTime);
+                ChainSettings.internal(Set.of()), clock, clock);
         assertThat(busy.logIn("ro", new byte[] {1}, HERE).toCompletableFuture())
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
@@ -270,7 +276,7 @@ class AccessTest {
                     new PermissionDefinition(new UserName("u" + i), ROOT, "", "", "q")));
         }
         for (int i = 0; i < 54_000; i++) {
-            assertThat(permissions.allows(new UserName("u" + i % 60), Permission.READ, new QueueName(ROOT, "q" + i)))
+            assertThat(allows(new UserName("u" + i % 60), Permission.READ, new QueueName(ROOT, "q" + i)))
                     .isTrue();
         }
         assertThat(permissions.remembered()).isBetween(1, 50_000);

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.definitions;
 
+import io.leveret.model.definition.Creator;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -132,7 +133,7 @@ class InternalStateTest {
     @Test
     void theAuthorOfAMigrationIsStored() {
         DefinitionChange change =
-                new SetMigration(new Migration("s", List.of(), true, List.of(), 1, List.of(), new UserName("ann")));
+                new SetMigration(new Migration("s", List.of(), true, List.of(), 1, List.of(), new Creator(new UserName("ann"))));
         assertThat(change(hex(change))).isEqualTo(change);
     }
 

@@ -1,0 +1,64 @@
+package io.leveret.node.broker.auth;
+
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whose rights {@link UserRights} checks: a login, or the stored author of a bridge. Any thread.
+ *
+ * @param asked null if {@code rights} knows every answer
+ */
+record Subject(Login login, Rights rights, @Nullable RecentAnswers asked, BooleanSupplier isExpired) {
+    static Subject internal(Permissions permissions, UserName user) {
+        return new Subject(new Login(user), permissions.rights(user), null, () -> false);
+    }
+
+    static Subject stored(Permissions permissions, Creator creator) {
+        Creator.Grant grant = creator.grant();
+        if (grant == null) {
+            return internal(permissions, creator.name());
+        }
+        Login login = new Login(
+                ChainLink.parse(grant.backend()),
+                new Account(creator.name(), grant.tags(), Account.NEVER, List.of()),
+                "");
+        List<Scope> scopes = grant.scopes().stream()
+                .map(Scope::parse)
+                .filter(Objects::nonNull)
+                .toList();
+        return new Subject(
+                login,
+                login.hasInternalRights() ? permissions.rights(creator.name()) : new Stored(grant.backend(), scopes),
+                null,
+                () -> false);
+    }
+
+    /** Throws as {@link RecentAnswers#allows} does. */
+    boolean allows(Question question) {
+        Boolean known = rights.known(question);
+        return known == null ? asked != null && asked.allows(question) : known;
+    }
+
+    void askAhead(Question question) {
+        if (asked != null && rights.known(question) == null) {
+            asked.askAhead(question);
+        }
+    }
+
+    private record Stored(String backend, List<Scope> scopes) implements Rights {
+        @Override
+        public Boolean known(Question question) {
+            return Scope.allow(scopes, question);
+        }
+
+        @Override
+        public String missing(Question refused) {
+            return "this is not among the rights that '" + backend + "' gave when the parameter was saved";
+        }
+    }
+}

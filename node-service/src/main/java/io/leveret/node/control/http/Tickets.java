@@ -1,0 +1,125 @@
+package io.leveret.node.control.http;
+
+import io.leveret.model.ShortString;
+import io.leveret.model.UserName;
+import io.leveret.model.control.AuthenticatedUser;
+import io.leveret.node.broker.auth.Account;
+import io.leveret.node.broker.auth.ChainLink;
+import io.leveret.node.broker.auth.Login;
+import io.leveret.node.runtime.Randomness;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import javax.crypto.Cipher;
+import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries a login between the admin and the nodes. An internal user travels as its name. Any other login becomes a ticket,
+ * which is encrypted with the cluster's secret. It is longer than any name, so no release takes it for one. Any thread.
+ */
+public final class Tickets {
+    private static final String MAC = "HmacSHA256";
+    private static final int SALT_BYTES = 24;
+    private static final int TAG_BITS = 128;
+    /** Shorter content is padded, which also hides the length of a password. */
+    private static final int BLOCK_BYTES = 256;
+
+    private final SecretKeySpec secret;
+    private final Randomness randomness;
+
+    /** @param password with which the login can be checked again; null if there is no need */
+    public record Ticket(Login login, @Nullable String password) {
+        @Override
+        public String toString() {
+            return "Ticket[" + login.user() + "]";
+        }
+    }
+
+    record Content(
+            String link,
+            String name,
+            List<String> tags,
+            long expiry,
+            List<String> state,
+            String peer,
+            @Nullable String password) {}
+
+    public Tickets(String secret, Randomness randomness) {
+        this.secret = new SecretKeySpec(secret.strip().getBytes(StandardCharsets.UTF_8), MAC);
+        this.randomness = randomness;
+    }
+
+    /** The text that stands for the login in a request to another node. */
+    public String caller(Login login) {
+        return login.isInternal() ? login.user().value() : seal(new Ticket(login, null));
+    }
+
+    /** Reads a name or a ticket. */
+    public Login login(String caller) {
+        return ShortString.fits(caller)
+                ? new Login(new UserName(caller))
+                : open(caller).login();
+    }
+
+    public String seal(Ticket ticket) {
+        Login login = ticket.login();
+        Account account = login.account();
+        byte[] json = Json.bytes(new Content(
+                login.link().toString(),
+                account.name().value(),
+                account.tags(),
+                account.expiresAtMillis(),
+                account.state(),
+                login.peerHost(),
+                ticket.password()));
+        byte[] padded = Arrays.copyOf(json, (json.length / BLOCK_BYTES + 1) * BLOCK_BYTES);
+        Arrays.fill(padded, json.length, padded.length, (byte) ' ');
+        byte[] salt = new byte[SALT_BYTES];
+        randomness.fill(salt);
+        byte[] sealed = Arrays.copyOf(salt, SALT_BYTES + padded.length + TAG_BITS / Byte.SIZE);
+        try {
+            cipher(Cipher.ENCRYPT_MODE, salt).doFinal(padded, 0, padded.length, sealed, SALT_BYTES);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has AES-GCM", e);
+        }
+        String text = Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
+        if (text.length() > AuthenticatedUser.External.TICKET_MAX) {
+            throw ControlRefusal.badRequest("the scopes of user '" + login.user() + "' take " + text.length()
+                    + " characters, and the HTTP API allows " + AuthenticatedUser.External.TICKET_MAX
+                    + ". Use fewer scopes, with wildcards");
+        }
+        return text;
+    }
+
+    /** Refuses the request if the ticket is not of this cluster. */
+    public Ticket open(String text) {
+        try {
+            byte[] sealed = Base64.getUrlDecoder().decode(text);
+            if (sealed.length < SALT_BYTES + BLOCK_BYTES) {
+                throw ControlRefusal.loginFailed();
+            }
+            byte[] json = cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(sealed, SALT_BYTES))
+                    .doFinal(sealed, SALT_BYTES, sealed.length - SALT_BYTES);
+            Content content = Json.convert(Json.parse(json), Content.class);
+            Account account = new Account(new UserName(content.name), content.tags, content.expiry, content.state);
+            return new Ticket(new Login(ChainLink.parse(content.link), account, content.peer), content.password);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw ControlRefusal.loginFailed();
+        }
+    }
+
+    /** Each ticket has a key of its own, so a constant IV is safe for any number of them. */
+    private Cipher cipher(int mode, byte[] salt) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance(MAC);
+        mac.init(secret);
+        mac.update("leveret-ticket-1\n".getBytes(StandardCharsets.US_ASCII));
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, new SecretKeySpec(mac.doFinal(salt), "AES"), new GCMParameterSpec(TAG_BITS, new byte[12]));
+        return cipher;
+    }
+}
