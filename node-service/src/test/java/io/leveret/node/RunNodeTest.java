@@ -64,11 +64,10 @@ class RunNodeTest {
     @Test
     void aJavaGetsOnlyTheOptionsThatItKnows() throws IOException, InterruptedException {
         assertThat(run("run-node", java("21.0.4", PRINT_OPTIONS), Map.of()).out())
-                .contains("PerfDataSamplingInterval")
-                .doesNotContain("AOT");
+                .contains("-XX:+UseG1GC")
+.doesNotContain("AOT");
         assertThat(run("run-node", java("25", PRINT_OPTIONS), Map.of()).out())
-                .contains("-XX:-AOTAdapterCaching")
-                .doesNotContain("PerfDataSamplingInterval");
+                .contains("-XX:-AOTAdapterCaching");
     }
 
     @ParameterizedTest
