@@ -31,6 +31,15 @@ groups:
           description: >-
             Start the other nodes, or run "rabbitmqctl start_app" on this one.
 
+      - alert: LeveretAuthBackendDown
+        expr: leveret_auth_backend_up == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the authentication backend {{ $labels.backend }}"
+          description: >-
+            Its users may be unable to log in. The log of the node and /api/health/checks/auth-backends have the reason.
+
       - alert: LeveretNodePaused
         expr: leveret_node_paused == 1
         for: 30s

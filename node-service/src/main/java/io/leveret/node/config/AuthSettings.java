@@ -60,6 +60,7 @@ final class AuthSettings {
             default ->
                 throw new ConfigException(
                         variable + ": " + Values.invalid("backend", name, "internal, ldap, http or oauth2"));
+            case "TEMPORARY" -> time -> null;
         };
     }
 

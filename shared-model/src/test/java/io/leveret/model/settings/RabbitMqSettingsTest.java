@@ -229,8 +229,28 @@ class RabbitMqSettingsTest {
     }
 
     @Test
-    void otherUsersThanThoseOfTheBrokerAreRefused() throws IOException {
-        write("rabbitmq.conf", "auth_backends.1 = internal\nauth_backends.2 = ldap\n");
+    void theChainOfBackendsIsInTheOrderOfItsNumbers() throws IOException {
+        write("rabbitmq.conf", """
+                auth_backends.10 = rabbit_auth_backend_oauth2
+                auth_backends.2.authz = internal
+                auth_backends.2.authn = cache
+                auth_backends.1.authz = http
+                auth_cache.cached_backend = ldap
+                """);
+        assertThat(value("LEVERET_AUTH_BACKENDS")).isEqualTo("http,cache+internal,oauth2");
+        assertThat(value("LEVERET_AUTH_CACHE_BACKEND")).isEqualTo("ldap");
+
+        write("advanced.config", """
+                [{rabbit, [{auth_backends, [{rabbit_auth_backend_ldap, rabbit_auth_backend_internal}, rabbit_auth_backend_cache]}]},
+                 {rabbitmq_auth_backend_cache, [{cached_backend, {rabbit_auth_backend_ldap, rabbit_auth_backend_http}}]}].
+                """);
+        assertThat(value("LEVERET_AUTH_BACKENDS")).isEqualTo("ldap+internal,cache");
+        assertThat(value("LEVERET_AUTH_CACHE_BACKEND")).isEqualTo("ldap+http");
+    }
+
+    @Test
+    void anUnknownBackendIsRefused() throws IOException {
+        write("rabbitmq.conf", "auth_backends.1 = internal\nauth_backends.2 = rabbit_auth_backend_ip_range\n");
 
         assertThatThrownBy(this::read).hasMessageContaining("rabbitmq.conf:2 auth_backends.2");
     }

@@ -138,6 +138,19 @@ class InternalStateTest {
     }
 
     @Test
+    void theGrantOfAnExternalAuthorIsStored() {
+        UserName ann = new UserName("ann");
+        Creator ofMigration = new Creator(ann, new Creator.Grant("ldap", List.of("administrator"), List.of()));
+        Creator ofShovel = new Creator(ann, new Creator.Grant("oauth2", List.of("policymaker"), List.of("read:v/q")));
+        for (DefinitionChange each : List.of(
+                new SetMigration(new Migration("s", List.of(), true, List.of(), 1, List.of(), ofMigration)),
+                new DefinitionChange.PutParameter(
+                        new ParameterDefinition(new VhostName("v"), "shovel", "s", Map.of(), ofShovel)))) {
+            assertThat(change(hex(each))).isEqualTo(each);
+        }
+    }
+
+    @Test
     void anyValueThatAUserHasStoredUnderAReservedNameCanBeRead() {
         for (Object odd :
                 List.of(5, "", List.of(1), Map.of("held", List.of(1), "boot", "x", "author", "x".repeat(300)))) {

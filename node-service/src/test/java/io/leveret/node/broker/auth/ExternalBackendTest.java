@@ -1,0 +1,284 @@
+package io.leveret.node.broker.auth;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.UserName;
+import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.InMemoryDefinitions;
+import io.leveret.node.runtime.ManualExecutor;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The chain, the cache and outages, with a directory whose time the test controls. */
+class ExternalBackendTest {
+    private static final InetAddress HERE = InetAddress.getLoopbackAddress();
+    private static final QueueName QUEUE = QueueName.of("/", "q");
+
+    private final ManualExecutor clock = new ManualExecutor();
+    private final InMemoryDefinitions definitions = new InMemoryDefinitions();
+    private final Directory directory = new Directory();
+    private Authenticator authenticator;
+
+    /** It accepts every name with the password "ldap". */
+    private static final class Directory implements AuthBackend, Rights {
+        private final Queue<Runnable> unanswered = new ArrayDeque<>();
+        private boolean isFrozen;
+        private boolean allows = true;
+        private int requests;
+        private RuntimeException bug;
+
+        private <T> CompletionStage<T> answer(Supplier<T> answer) {
+            CompletableFuture<T> stage = new CompletableFuture<>();
+            unanswered.add(() -> stage.complete(answer.get()));
+            if (!isFrozen) {
+                answerAll();
+            }
+            return stage;
+        }
+
+        void answerAll() {
+            while (!unanswered.isEmpty()) {
+                unanswered.remove().run();
+            }
+        }
+
+        @Override
+        public String name() {
+            return LDAP;
+        }
+
+        @Override
+        public CompletionStage<LoginResult> authenticate(String user, byte[] password, Consumer<String> notes) {
+            requests++;
+            if (bug != null) {
+                throw bug;
+            }
+            return answer(() -> new String(password, UTF_8).equals("ldap")
+                    ? new LoginResult.Accepted(
+                            new Account(new UserName(user), List.of("monitoring"), Account.NEVER, List.of()))
+                    : new LoginResult.Refused("wrong"));
+        }
+
+        @Override
+        public Rights rights(Account account) {
+            return this;
+        }
+
+        @Override
+        public Boolean known(Question question) {
+            return null;
+        }
+
+        @Override
+        public CompletionStage<Boolean> ask(Question question, Consumer<String> notes) {
+            requests++;
+            return answer(() -> allows);
+        }
+
+        @Override
+        public CompletionStage<Void> probe() {
+            return answer(() -> null);
+        }
+
+        @Override
+        public Duration timeout() {
+            return Duration.ofSeconds(5);
+        }
+    }
+
+    private void start(boolean isCached, String... chain) {
+        definitions.agree(new DefinitionChange.PutUser(new UserDefinition(
+                new UserName("ann"),
+                PasswordHash.of("internal", new byte[4]),
+                PasswordHash.SHA_256,
+                List.of("administrator"))));
+        ChainSettings settings = new ChainSettings(
+                Stream.of(chain).map(ChainLink::parse).toList(),
+                Map.of("ldap", time -> directory),
+                isCached ? Set.of("ldap") : Set.of(),
+                Duration.ofSeconds(15),
+                false,
+                Duration.ZERO,
+                Set.of("guest"));
+        authenticator = new Authenticator(new Permissions(definitions), Runnable::run, settings, clock, clock);
+    }
+
+    private CompletableFuture<Login> logIn(String user, String password) {
+        return authenticator.logIn(user, password.getBytes(UTF_8), HERE).toCompletableFuture();
+    }
+
+    private UserRights rights(String user, String password) {
+        return authenticator.rightsOf(logIn(user, password).getNow(null));
+    }
+
+    private String fault() {
+        return authenticator.externalBackends().get(0).fault();
+    }
+
+    /** The first request times out, and so does the probe after it. */
+    private void outage() {
+        directory.isFrozen = true;
+        CompletableFuture<Login> first = logIn("bob", "ldap");
+        clock.advanceMillis(11_000);
+        assertThatThrownBy(() -> first.getNow(null)).hasCauseInstanceOf(BackendUnavailableException.class);
+    }
+
+    @Test
+    void oneNameIsTwoUsers() {
+        start(false, "internal", "ldap");
+        assertThat(rights("ann", "internal").tags()).containsExactly("administrator");
+        assertThat(rights("ann", "ldap").tags()).containsExactly("monitoring");
+        assertThatThrownBy(() -> rights("ann", "ldap").administer("it")).isInstanceOf(AccessRefusedException.class);
+        assertThat(logIn("ann", "other")).isCompletedWithValue(null);
+    }
+
+    @Test
+    void aSplitEntryNeedsBothBackendsAndAddsTheirTags() {
+        start(false, "ldap+internal");
+        assertThat(rights("ann", "ldap").tags()).containsExactly("monitoring", "administrator");
+        assertThatThrownBy(() -> rights("ann", "ldap").readQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+        assertThat(logIn("ann", "internal")).isCompletedWithValue(null);
+        assertThat(logIn("bob", "ldap")).isCompletedWithValue(null);
+    }
+
+    @Test
+    void aLoopbackUserIsRefusedBeforeAnyBackendSeesThePassword() throws Exception {
+        start(false, "ldap");
+        InetAddress far = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
+        assertThat(authenticator.logIn("guest", "ldap".getBytes(UTF_8), far).toCompletableFuture())
+                .isCompletedWithValue(null);
+        assertThat(directory.requests).isZero();
+    }
+
+    @Test
+    void equalLoginsShareARequestButOnlyTheCacheKeepsTheAnswer() {
+        start(false, "ldap");
+        directory.isFrozen = true;
+        List<CompletableFuture<Login>> logins =
+                IntStream.range(0, 1_000).mapToObj(each -> logIn("bob", "ldap")).toList();
+        CompletableFuture<Login> wrong = logIn("bob", "other");
+        directory.answerAll();
+        assertThat(logins).allMatch(each -> each.getNow(null) != null);
+        assertThat(wrong).isCompletedWithValue(null);
+        logIn("bob", "ldap");
+        assertThat(directory.requests).isEqualTo(3);
+    }
+
+    @Test
+    void theCacheKeepsGrantsForItsTimeAndNoRefusals() {
+        start(true, "ldap");
+        for (int i = 0; i < 3; i++) {
+            rights("bob", "ldap").readQueue(QUEUE);
+            assertThat(logIn("bob", "other")).isCompletedWithValue(null);
+        }
+        assertThat(directory.requests).isEqualTo(2 + 3);
+        clock.advanceMillis(15_000);
+        directory.allows = false;
+        assertThatThrownBy(() -> rights("bob", "ldap").readQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+    }
+
+    @Test
+    void anOutageRefusesAtOnceCountsAsNoWrongPasswordAndLetsInternalUsersIn() {
+        start(false, "ldap", "internal");
+        assertThat(fault()).isNull();
+        outage();
+        for (int i = 0; i < 300; i++) {
+            assertThatThrownBy(() -> logIn("bob", "ldap").getNow(null))
+                    .hasMessageContaining("backend 'ldap' is unavailable");
+        }
+        assertThat(authenticator.throttle().delayNanos("bob", HERE, clock.nanoTime()))
+                .isZero();
+        assertThat(logIn("ann", "internal")).isCompletedWithValue(new Login(new UserName("ann")));
+        assertThat(fault()).isNotNull();
+
+        directory.isFrozen = false;
+        clock.advanceMillis(7_000);
+        assertThat(fault()).isNull();
+        assertThat(logIn("bob", "ldap").getNow(null)).isNotNull();
+    }
+
+    @Test
+    void duringAnOutageGuessesAtAnInternalPasswordStillCount() {
+        start(false, "ldap", "internal");
+        outage();
+        IntStream.range(0, 50).forEach(each -> logIn("ann", "guess" + each));
+        assertThat(authenticator.throttle().delayNanos("ann", HERE, clock.nanoTime()))
+                .isPositive();
+    }
+
+    @Test
+    void anOutageIsNoticedWithoutAnyLogin() {
+        start(false, "ldap");
+        directory.isFrozen = true;
+        clock.advanceMillis(40_000);
+        assertThat(fault()).isNotNull();
+    }
+
+    @Test
+    void oneFailedRequestShowsInTheHealthButLocksNobodyOutAndQuotesNothing() {
+        start(false, "ldap");
+        directory.bug = new IllegalStateException("sesame");
+        assertThatThrownBy(() -> logIn("odd", "sesame").getNow(null)).hasMessageNotContaining("sesame");
+        assertThat(fault()).contains("IllegalStateException").doesNotContain("sesame");
+        directory.bug = null;
+        assertThat(logIn("bob", "ldap").getNow(null)).isNotNull();
+        assertThat(fault()).isNull();
+    }
+
+    @Test
+    void aBusyClientNeverWaitsAgainAndLosesARevokedRight() {
+        start(false, "ldap");
+        UserRights rights = rights("bob", "ldap");
+        rights.readQueue(QUEUE);
+        directory.isFrozen = true;
+        directory.allows = false;
+        for (int second = 0; second < 5; second++) {
+            clock.advanceMillis(1_000);
+            rights.readQueue(QUEUE);
+        }
+        directory.answerAll();
+        assertThatThrownBy(() -> rights.readQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+    }
+
+    @Test
+    void anIdleClientAsksAgainAndHearsOfTheOutage() {
+        start(false, "ldap");
+        UserRights rights = rights("bob", "ldap");
+        rights.readQueue(QUEUE);
+        outage();
+        assertThatThrownBy(() -> rights.readQueue(QUEUE))
+                .isInstanceOf(AccessRefusedException.class)
+                .hasMessageContaining("backend 'ldap' is unavailable");
+    }
+
+    @Test
+    void aCommandWithSeveralQuestionsEndsWithASlowBackend() {
+        start(false, "ldap");
+        UserRights rights = rights("bob", "ldap");
+        directory.isFrozen = true;
+        Runnable command = () -> rights.declareQueue(QUEUE, Map.of("x-dead-letter-exchange", "x"));
+        for (int question = 0; question < 3; question++) {
+            assertThatThrownBy(command::run).isInstanceOf(AnswerPendingException.class);
+            clock.advanceMillis(4_000);
+            directory.answerAll();
+        }
+        assertThatCode(command::run).doesNotThrowAnyException();
+    }
+}
