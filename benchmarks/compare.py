@@ -210,17 +210,15 @@ def main(clusters: list[Cluster]) -> None:
 
     measure("Resident memory of a node, idle", "MiB", Cluster.resident_mib, 1)
     measure("CPU per message, first 10 s", "µs", lambda each: cpu_micros(each, sys.argv[1]), 1)
-    measure("Publish 1 KB and wait", "ms", lambda each: confirm(each, 1000))
     measure("Publish 1 MB and wait", "ms", lambda each: confirm(each, 2**20))
-    measure("Exclusive queue: declare, bind, delete", "ms", exclusive_queue)
     measure("Connect, redeclare, publish, close", "ms", short_connection)
     measure("New queue: declare, confirm, delete", "ms", new_queue)
     measure("Declare a durable, unmirrored queue", "ms", declaration)
     for cluster in clusters:
         exclusive_queue(cluster, WARM_UP_SECONDS)
-    measure("Exclusive queue, warm", "ms", exclusive_queue)
     measure("Declare a durable queue, warm", "ms", declaration)
-    measure("CPU per message, warm", "µs", lambda each: cpu_micros(each, sys.argv[1]))
+    for cluster in clusters:
+        stream(cluster, sys.argv[1], WARM_UP_SECONDS)
     for cluster in clusters * ROUNDS:
         for percentile, millis in latency_millis(cluster).items():
             report(f"{percentile} latency at 5,000 messages/s", "ms", cluster, millis)
