@@ -56,6 +56,8 @@
     <re2j.version>1.8</re2j.version>
     <!-- Decrypts private keys: Java 17 reads neither OpenSSL's traditional form nor PKCS #8 with Triple DES. -->
     <bouncycastle.version>1.84</bouncycastle.version>
+    <!-- The LDAP client. Of its licences, Leveret takes Apache 2.0. -->
+    <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
     <!-- Connects shovels with other brokers, and is a client in tests. -->
     <amqp-client.version>5.28.0</amqp-client.version>
     <!-- RabbitMQ's client of the HTTP API, for tests. This line was made for RabbitMQ 3. -->
@@ -95,6 +97,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
+      <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid-ldapsdk.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version></dependency>

@@ -47,6 +47,7 @@ class ArchitectureTest {
                             "clients",
                             "cluster.peer",
                             "control.http")),
+            entry("com.unboundid..", Set.of("auth.ldap")),
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.raft")),
             entry("io.prometheus..", Set.of("prometheus")),

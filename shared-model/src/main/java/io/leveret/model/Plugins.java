@@ -6,6 +6,7 @@ import java.util.List;
 public final class Plugins {
     /** Their names, sorted. */
     public static final List<String> BUILT_IN = List.of(
+            "rabbitmq_auth_backend_ldap",
             "rabbitmq_auth_mechanism_ssl",
             "rabbitmq_consistent_hash_exchange",
             "rabbitmq_delayed_message_exchange",

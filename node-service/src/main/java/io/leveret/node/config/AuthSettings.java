@@ -57,10 +57,10 @@ final class AuthSettings {
 
     private static BackendSettings backend(String name, String variable, EnvironmentSettings settings) {
         return switch (name) {
+            case AuthBackend.LDAP -> LdapVariables.read(settings);
             default ->
                 throw new ConfigException(
                         variable + ": " + Values.invalid("backend", name, "internal, ldap, http or oauth2"));
-            case "TEMPORARY" -> time -> null;
         };
     }
 

@@ -23,7 +23,9 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,27 @@ public record ClientTls(
 
     /** Performs the handshake on a connected socket. */
     public SSLSocket connect(Socket plain, String host, int port) throws IOException {
+        SSLSocket socket = layer(plain, host, port);
+        socket.startHandshake();
+        checkDepth(socket.getSession());
+        return socket;
+    }
+
+    /** For a library that performs the handshake itself, on a connected socket. Call {@link #checkDepth} afterwards. */
+    public SSLSocketFactory sockets(List<String> versions) {
+        return new LayeredSockets((plain, host, port) -> {
+            SSLSocket socket = layer(plain, host, port);
+            socket.setEnabledProtocols(versions.toArray(String[]::new));
+            return socket;
+        });
+    }
+
+    /** The name that the certificate of this host must have; null if none is checked. */
+    public @Nullable String verifiedName(String host) {
+        return !isVerifying || NO_NAME.equals(serverName) ? null : serverName == null ? host : serverName;
+    }
+
+    private SSLSocket layer(Socket plain, String host, int port) throws IOException {
         boolean isNamed = !NO_NAME.equals(serverName);
         String name = isNamed && serverName != null ? serverName : host;
         SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, name, port, true);
@@ -92,11 +115,13 @@ public record ClientTls(
         }
         parameters.setEndpointIdentificationAlgorithm(isVerifying && isNamed ? "HTTPS" : null);
         socket.setSSLParameters(parameters);
-        socket.startHandshake();
-        if (isVerifying && intermediates(socket.getSession().getPeerCertificates()) > depth) {
+        return socket;
+    }
+
+    public void checkDepth(SSLSession session) throws SSLException {
+        if (isVerifying && intermediates(session.getPeerCertificates()) > depth) {
             throw new SSLException("the certificate chain is longer than depth=" + depth + " allows");
         }
-        return socket;
     }
 
     private static SNIHostName serverName(String name) throws SSLException {

@@ -6,7 +6,7 @@ import java.net.Socket;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Lets {@link HttpsURLConnection} use a handshake of our own. It connects a plain socket itself, and passes that here. */
+/** Lets a client, such as {@link HttpsURLConnection}, use our TLS settings. It connects a plain socket itself, and passes that here. */
 final class LayeredSockets extends SSLSocketFactory {
     @FunctionalInterface
     interface Layer {

@@ -30,6 +30,8 @@ final class ClassicFormat {
             Map.entry("ssl_listeners", "listeners.ssl"),
             Map.entry("cluster_nodes", "cluster_formation.classic_config.nodes"),
             Map.entry("log_levels", "log"),
+            Map.entry("auth_ldap.pool_size", "auth_ldap.connection_pool_size"),
+            Map.entry("auth_ldap.ssl_hostname_verification", "auth_ldap.ssl_options.hostname_verification"),
             Map.entry("kernel.net_ticktime", "net_ticktime"),
             Map.entry("kernel.inet_dist_use_interface", "distribution.listener.interface"),
             Map.entry("kernel.inet_dist_listen_min", "distribution.listener.port_range.min"),
@@ -132,6 +134,9 @@ final class ClassicFormat {
         if (isPair(tuple) && elements.get(0).word().equals("encrypted")) {
             throw new IllegalArgumentException(
                     "encrypted values cannot be read. Write the value itself, or $(VARIABLE) in rabbitmq.conf");
+        } else if (key.matches("auth_ldap\\.(dn_lookup|other)_bind") && elements.size() == 2) {
+            add(place, key + ".user_dn", elements.get(0));
+            add(place, key + ".password", elements.get(1));
         } else if (isPair(tuple)) {
             add(place, key + "." + elements.get(0).word(), elements.get(1));
         } else if (!elements.isEmpty() && elements.get(0) instanceof Sequence first) {

@@ -9,7 +9,11 @@ public sealed interface ErlangTerm {
     record Atom(String name) implements ErlangTerm {}
 
     /** A string or a binary. */
-    record Text(String value) implements ErlangTerm {}
+    record Text(String value, boolean isBinary) implements ErlangTerm {
+        public Text(String value) {
+            this(value, false);
+        }
+    }
 
     /** A number as it was written. */
     record Digits(String written) implements ErlangTerm {}
@@ -39,8 +43,8 @@ public sealed interface ErlangTerm {
             return source("{", tuple.elements(), "}");
         } else if (this instanceof Sequence list) {
             return source("[", list.elements(), "]");
-        } else if (this instanceof Text) {
-            return quoted("\"");
+        } else if (this instanceof Text text) {
+            return text.isBinary() ? "<<" + quoted("\"") + ">>" : quoted("\"");
         }
         return this instanceof Digits || word().matches("[a-z]\\w*") ? word() : quoted("'");
     }

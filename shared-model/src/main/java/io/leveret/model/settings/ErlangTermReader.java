@@ -104,7 +104,7 @@ final class ErlangTermReader {
         }
         expect('>');
         expect('>');
-        return new ErlangTerm.Text(value);
+        return new ErlangTerm.Text(value, true);
     }
 
     private ErlangTerm map(int depth) throws NotATermException {

@@ -107,8 +107,18 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
             }
         });
         remarks.checkClusterTls(variables);
+        warnOfUnusedLdap(variables, remarks);
         StateFolder.complete(variables, remarks);
         return new RabbitMqSettings(Map.copyOf(variables), remarks.lines());
+    }
+
+    private static void warnOfUnusedLdap(Map<String, String> variables, SettingsReport remarks) {
+        String chain = variables
+                .getOrDefault("LEVERET_AUTH_BACKENDS", "")
+                .replace("cache", variables.getOrDefault("LEVERET_AUTH_CACHE_BACKEND", ""));
+        if (variables.containsKey("LEVERET_LDAP_SERVERS") && !chain.contains("ldap")) {
+            remarks.warnings().add("auth_ldap.*: no effect, because auth_backends does not name ldap");
+        }
     }
 
     /** Sets the name of this node, and the members of its cluster, unless Leveret's own variables do. */

@@ -1,0 +1,198 @@
+package io.leveret.node.config;
+
+import io.leveret.model.Causes;
+import io.leveret.model.Values;
+import io.leveret.node.auth.ldap.Identity;
+import io.leveret.node.auth.ldap.LdapSettings;
+import io.leveret.node.auth.ldap.LoginSettings;
+import io.leveret.node.auth.ldap.Queries;
+import io.leveret.node.auth.ldap.ServerSettings;
+import io.leveret.node.auth.ldap.Template;
+import io.leveret.node.tls.ClientTls;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the settings of the LDAP backend. */
+final class LdapVariables {
+    private static final String SERVERS = "LEVERET_LDAP_SERVERS";
+    private static final String LDAPS = "LEVERET_LDAP_USE_SSL";
+    private static final String START_TLS = "LEVERET_LDAP_USE_STARTTLS";
+    private static final String TIMEOUT = "LEVERET_LDAP_TIMEOUT_MILLIS";
+    private static final String IDLE_TIMEOUT = "LEVERET_LDAP_IDLE_TIMEOUT_MILLIS";
+    private static final String LOOKUP_ATTRIBUTE = "LEVERET_LDAP_DN_LOOKUP_ATTRIBUTE";
+    private static final String LOOKUP_BASE = "LEVERET_LDAP_DN_LOOKUP_BASE";
+    private static final String EVERYBODY = "{constant, true}";
+    private static final int SERVERS_MAX = 16;
+    private static final int POOL_SIZE_MAX = 1_024;
+
+    /** The variables for the options of {@link ClientTls}. */
+    private static final Map<String, String> TLS_OPTIONS = Map.of(
+            "verify", "LEVERET_LDAP_TLS_VERIFY",
+            "cacertfile", "LEVERET_LDAP_TLS_CA",
+            "certfile", "LEVERET_LDAP_TLS_CERTIFICATE",
+            "keyfile", "LEVERET_LDAP_TLS_KEY",
+            "password", "LEVERET_LDAP_TLS_PASSWORD",
+            "server_name_indication", "LEVERET_LDAP_TLS_SERVER_NAME",
+            "depth", "LEVERET_LDAP_TLS_DEPTH");
+
+    private final EnvironmentSettings settings;
+
+    private LdapVariables(EnvironmentSettings settings) {
+        this.settings = settings;
+    }
+
+    static LdapSettings read(EnvironmentSettings settings) {
+        LdapVariables variables = new LdapVariables(settings);
+        return new LdapSettings(variables.servers(), variables.logins(), variables.queries());
+    }
+
+    private ServerSettings servers() {
+        List<String> hosts = settings.words(SERVERS, "none");
+        if (hosts.isEmpty() || hosts.size() > SERVERS_MAX) {
+            throw new ConfigException(
+                    SERVERS + " (auth_ldap.servers): the backend ldap needs 1 to " + SERVERS_MAX + " servers");
+        }
+        for (String each : hosts) {
+            if (each.contains("/") || each.matches("[^:]*:[^:]*")) {
+                throw new ConfigException(SERVERS + " (auth_ldap.servers): "
+                        + Values.invalid("server", each, "a host name or address; the port is auth_ldap.port"));
+            }
+        }
+        Duration timeout = settings.millis(TIMEOUT, 0, 50);
+        return new ServerSettings(
+                hosts,
+                number("LEVERET_LDAP_PORT", 389, 1, Values.PORT_MAX),
+                tls(),
+                timeout.isZero() ? ServerSettings.defaultTimeout(hosts.size()) : timeout,
+                Duration.ofMillis(
+                        settings.text(IDLE_TIMEOUT, "").equals("infinity")
+                                ? Long.MAX_VALUE
+                                : number(IDLE_TIMEOUT, 300_000, 0, Integer.MAX_VALUE)),
+                number("LEVERET_LDAP_POOL_SIZE", 64, 1, POOL_SIZE_MAX));
+    }
+
+    private ServerSettings.@Nullable Tls tls() {
+        boolean isStartTls = settings.flag(START_TLS);
+        if (isStartTls == settings.flag(LDAPS)) {
+            if (isStartTls) {
+                throw new ConfigException(
+                        LDAPS + " (auth_ldap.use_ssl) and " + START_TLS + " (auth_ldap.use_starttls): set only one");
+            }
+            return null;
+        }
+        Map<String, String> options = new HashMap<>();
+        TLS_OPTIONS.forEach((option, variable) -> {
+            String value = option.equals("server_name_indication") ? unlessNone(variable) : settings.given(variable);
+            if (value != null) {
+                options.put(option, value);
+            }
+        });
+        ClientTls client = checked("auth_ldap.ssl_options ", () -> ClientTls.of(options, true));
+        try {
+            client.context();
+        } catch (SSLException e) {
+            throw new ConfigException("auth_ldap.ssl_options: " + Causes.describe(e));
+        }
+        return new ServerSettings.Tls(
+                client,
+                isStartTls,
+                TlsSettings.versions(settings, "LEVERET_LDAP_TLS_VERSIONS"),
+                word("LEVERET_LDAP_TLS_HOSTNAME_VERIFICATION", "none", "wildcard")
+                        .equals("wildcard"));
+    }
+
+    private LoginSettings logins() {
+        Template dnPattern = pattern("LEVERET_LDAP_USER_DN_PATTERN", Template.ofLogin("${username}"));
+        return new LoginSettings(
+                dnPattern,
+                pattern("LEVERET_LDAP_USER_BIND_PATTERN", dnPattern),
+                lookup(),
+                account(
+                        "auth_ldap.other_bind",
+                        "LEVERET_LDAP_OTHER_BIND",
+                        "LEVERET_LDAP_OTHER_BIND_DN",
+                        "LEVERET_LDAP_OTHER_BIND_PASSWORD"));
+    }
+
+    private Template pattern(String variable, Template fallback) {
+        String source = unlessNone(variable);
+        return source == null ? fallback : checked(variable + ": ", () -> Template.ofLogin(source));
+    }
+
+    private LoginSettings.@Nullable Lookup lookup() {
+        String attribute = unlessNone(LOOKUP_ATTRIBUTE);
+        String base = unlessNone(LOOKUP_BASE);
+        if (attribute == null) {
+            return null;
+        } else if (base == null) {
+            throw new ConfigException(LOOKUP_ATTRIBUTE + " needs " + LOOKUP_BASE + " (auth_ldap.dn_lookup_base)");
+        }
+        return new LoginSettings.Lookup(
+                base,
+                attribute,
+                account(
+                        "auth_ldap.dn_lookup_bind",
+                        "LEVERET_LDAP_DN_LOOKUP_BIND",
+                        "LEVERET_LDAP_DN_LOOKUP_BIND_DN",
+                        "LEVERET_LDAP_DN_LOOKUP_BIND_PASSWORD"));
+    }
+
+    /** Null for {@code as_user}. As in RabbitMQ, a word wins over a DN and password. */
+    private @Nullable Identity account(String key, String mode, String dnVariable, String passwordVariable) {
+        if (settings.given(mode) != null) {
+            return word(mode, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;
+        }
+        String dn = settings.given(dnVariable);
+        // Spaces around a password are part of it.
+        String password = settings.environment().getOrDefault(passwordVariable, "");
+        if ((dn == null) != password.isBlank()) {
+            throw new ConfigException(
+                    key + " needs both user_dn and password (" + dnVariable + ", " + passwordVariable + ")");
+        }
+        return dn == null ? null : Identity.service(key, dn, password);
+    }
+
+    private Queries queries() {
+        String groupBase = unlessNone("LEVERET_LDAP_GROUP_LOOKUP_BASE");
+        return checked(
+                "",
+                () -> new Queries(
+                        settings.text("LEVERET_LDAP_VHOST_ACCESS_QUERY", EVERYBODY),
+                        settings.text("LEVERET_LDAP_RESOURCE_ACCESS_QUERY", EVERYBODY),
+                        settings.text("LEVERET_LDAP_TOPIC_ACCESS_QUERY", EVERYBODY),
+                        settings.text("LEVERET_LDAP_TAG_QUERIES", "[]"),
+                        groupBase == null ? unlessNone(LOOKUP_BASE) : groupBase));
+    }
+
+    private @Nullable String unlessNone(String variable) {
+        String value = settings.text(variable, "none");
+        return value.equals("none") ? null : value;
+    }
+
+    private String word(String variable, String usual, String other) {
+        String value = settings.text(variable, usual);
+        if (!value.equals(usual) && !value.equals(other)) {
+            // Not with the value: somebody may have put a DN and its password there.
+            throw new ConfigException(variable + ": expected " + usual + " or " + other);
+        }
+        return value;
+    }
+
+    private int number(String variable, int fallback, int least, int most) {
+        String text = settings.text(variable, String.valueOf(fallback));
+        return checked(variable + ": ", () -> Values.number("number", text, least, most));
+    }
+
+    private static <T> T checked(String where, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(where + e.getMessage());
+        }
+    }
+}

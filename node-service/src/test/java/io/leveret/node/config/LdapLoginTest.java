@@ -1,0 +1,450 @@
+package io.leveret.node.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.unboundid.ldap.listener.InMemoryDirectoryServer;
+import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
+import com.unboundid.ldap.listener.InMemoryListenerConfig;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSimpleBindRequest;
+import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.Modification;
+import com.unboundid.ldap.sdk.ModificationType;
+import io.leveret.model.VhostName;
+import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.broker.auth.Account;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.broker.auth.LoginResult;
+import io.leveret.node.broker.auth.Question;
+import io.leveret.node.runtime.ShownSettings;
+import io.leveret.testing.FreePorts;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.awaitility.Awaitility;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** From RabbitMQ's files to a bind, with the library's own server. The system tests use OpenLDAP, and compare with RabbitMQ. */
+class LdapLoginTest {
+    private static final String ANN = "uid=ann,o=test";
+    private static final String PATTERN = "auth_ldap.user_dn_pattern = uid=${username},o=test\n";
+    private static final String IMPATIENT = "auth_ldap.timeout = 2000\n";
+    private static final String IN_GROUP = "{vhost_access_query, {in_group, \"cn=admins,o=test\"}}";
+    private static final String SERVICE = """
+            {dn_lookup_attribute, "mail"}, {dn_lookup_base, "o=test"},
+            {dn_lookup_bind, {"uid=service,o=test", "service-secret"}},
+            {other_bind, {<<"uid=service,o=test">>, <<"service-secret">>}}""";
+
+    @TempDir
+    private Path folder;
+
+    private final int port = FreePorts.choose(1).get(0);
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<String> notes = new CopyOnWriteArrayList<>();
+    private final AtomicLong now = new AtomicLong();
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private AuthBackend backend;
+
+    private final class Server extends InMemoryOperationInterceptor {
+        private final List<String> binds = new CopyOnWriteArrayList<>();
+        private final InMemoryDirectoryServer directory;
+        /** Binds on these connections get no answer. */
+        private volatile Predicate<Long> isSilent = any -> false;
+
+        private volatile long lastConnection;
+
+        Server(String host) throws Exception {
+            this(InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getByName(host), port, null));
+        }
+
+        Server(InMemoryListenerConfig listener) throws Exception {
+            InMemoryDirectoryServerConfig config = new InMemoryDirectoryServerConfig("o=test");
+            config.setSchema(null);
+            config.setListenerConfigs(listener);
+            config.addInMemoryOperationInterceptor(this);
+            directory = new InMemoryDirectoryServer(config);
+            directory.add("dn: o=test", "objectClass: top");
+            directory.add("dn: cn=admins,o=test", "objectClass: top", "member: " + ANN);
+            for (String each : List.of("ann", "bob", "service")) {
+                directory.add(
+                        "dn: uid=" + each + ",o=test",
+                        "objectClass: top",
+                        "mail: " + each + "@test",
+                        "userPassword: " + each + "-secret");
+            }
+            directory.startListening();
+            opened.add(directory);
+        }
+
+        @Override
+        public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest request) {
+            binds.add(request.getRequest().getBindDN());
+            lastConnection = request.getConnectionID();
+            if (isSilent.test(lastConnection)) {
+                end.join();
+            }
+        }
+
+        void changePassword(String dn) throws LDAPException {
+            directory.modify(dn, new Modification(ModificationType.REPLACE, "userPassword", "other"));
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        end.complete(null);
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    private Map<String, String> variables(String conf, String terms) throws IOException {
+        Files.writeString(
+                folder.resolve("rabbitmq.conf"),
+                "auth_ldap.servers.1 = 127.0.0.1\nauth_ldap.timeout = 60000\nauth_ldap.port = " + port + "\n" + conf);
+        Files.writeString(folder.resolve("advanced.config"), "[{rabbitmq_auth_backend_ldap, [" + terms + "]}].");
+        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "localhost")
+                .environment();
+    }
+
+    private void open(String conf, String terms) throws IOException {
+        backend = LdapVariables.read(new EnvironmentSettings(variables(conf, terms)))
+                .open(now::get);
+        opened.add(backend);
+    }
+
+    private static <T> T result(CompletionStage<T> stage) {
+        try {
+            return stage.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw (RuntimeException) e.getCause();
+        }
+    }
+
+    private LoginResult logIn(String user, String password) {
+        return result(backend.authenticate(user, password == null ? null : password.getBytes(UTF_8), notes::add));
+    }
+
+    private Account account(String user, String password) {
+        LoginResult result = logIn(user, password);
+        assertThat(result).isInstanceOf(LoginResult.Accepted.class);
+        return ((LoginResult.Accepted) result).account();
+    }
+
+    private void expectRefusal(String user, String password, String reason) {
+        assertThat(logIn(user, password))
+                .isInstanceOfSatisfying(
+                        LoginResult.Refused.class,
+                        refused -> assertThat(refused.reason()).contains(reason));
+    }
+
+    private void expectOutage(String user, String reason) {
+        assertThatThrownBy(() -> logIn(user, "ann-secret"))
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("-secret");
+        assertThatThrownBy(() -> result(backend.probe())).hasMessageContaining(reason);
+    }
+
+    private boolean enters(Account account) {
+        return result(backend.rights(account).ask(Question.vhost(new VhostName("/"), ""), notes::add));
+    }
+
+    @Test
+    void aPatternGivesTheDnAndGroupsTheTags() throws Exception {
+        new Server("127.0.0.1");
+        open(PATTERN, """
+                {tag_queries, [{administrator, {in_group, "cn=admins,o=test"}}, {monitoring, {in_group, "cn=gone,o=test"}},
+                               {management, {constant, true}}]}""");
+
+        assertThat(account("ann", "ann-secret").tags()).containsExactly("administrator", "management");
+        assertThat(notes)
+                .contains("the DN is " + ANN, "member of cn=admins,o=test")
+                .anyMatch(each -> each.startsWith("the search for cn=gone,o=test failed: no such object"));
+        assertThat(account("bob", "bob-secret").tags()).containsExactly("management");
+        assertThat(account("ann", "ann-secret").state())
+                .as("no later query needs the password")
+                .containsExactly(ANN);
+        expectRefusal("ann", "bob-secret", "invalid credentials");
+        expectRefusal("nobody", "ann-secret", "invalid credentials");
+    }
+
+    @Test
+    void whatAServerCouldTakeForAnonymousIsRefusedWithoutABind() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open("", "");
+
+        expectRefusal(ANN, "", "the password is empty");
+        expectRefusal(ANN, "\0", "the password is empty");
+        expectRefusal(" ", "x", "the name is empty");
+        expectRefusal(ANN, "x".repeat(1_025), "more than 1024 bytes");
+        expectRefusal(ANN, null, "needs auth_ldap.other_bind");
+        assertThat(server.binds).isEmpty();
+        expectRefusal("no DN", "x", "the bind as no DN failed");
+    }
+
+    @Test
+    void aServiceAccountSearchesAndStaysBound() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open("", SERVICE + "," + IN_GROUP);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(enters(account("ann@test", "ann-secret"))).isTrue();
+            assertThat(enters(account("bob@test", "bob-secret"))).isFalse();
+        }
+        assertThat(server.binds).hasSize(7).containsOnlyOnce("uid=service,o=test");
+        assertThat(account("ann@test", "ann-secret").state()).containsExactly(ANN);
+        expectRefusal("ann@*", "ann-secret", "the bind as ann@* failed");
+        assertThat(enters(account(ANN, null))).as("by certificate").isTrue();
+    }
+
+    @Test
+    void theUserSearchesAfterABindWithAnotherName() throws Exception {
+        new Server("127.0.0.1");
+        open("""
+                auth_ldap.user_bind_pattern = uid=${ad_user},o=${ad_domain}
+                auth_ldap.user_dn_pattern = ${ad_user}@${ad_domain}
+                auth_ldap.dn_lookup_attribute = mail
+                auth_ldap.dn_lookup_base = o=test
+                """, IN_GROUP);
+
+        assertThat(enters(account("test\\ann", "ann-secret"))).isTrue();
+        assertThat(notes).contains("the DN is " + ANN);
+        expectRefusal("ann", "ann-secret", "DOMAIN\\user");
+    }
+
+    @Test
+    void aBoundConnectionServesOnlyItsUserAndNotForEver() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open(PATTERN, IN_GROUP);
+        Account ann = account("ann", "ann-secret");
+        server.changePassword(ANN);
+
+        assertThat(enters(ann)).isTrue();
+        assertThat(server.binds).hasSize(1);
+        now.addAndGet(30_000);
+        assertThat(enters(ann)).isFalse();
+        account("ann", "other");
+        assertThat(enters(ann)).as("beside a bind with the new password").isFalse();
+        account("ann", "other");
+        server.directory.delete(ANN);
+        expectRefusal("ann", "other", "invalid credentials");
+    }
+
+    @Test
+    void aFailingServiceAccountOrLookupIsAnOutage() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open("", SERVICE.replace("base, \"o=test", "base, \"ou=gone,o=test"));
+        expectOutage("ann@test", "dn_lookup_base failed: no such object");
+
+        server.changePassword("uid=service,o=test");
+        open("", SERVICE);
+        expectOutage("ann@test", "the bind of auth_ldap.dn_lookup_bind failed: invalid credentials");
+    }
+
+    @Test
+    void anErrorInsideNotInATagQueryRefusesTheLogin() throws Exception {
+        new Server("127.0.0.1");
+        open(PATTERN, "{tag_queries, [{administrator, {'not', {exists, \"cn=gone,o=test\"}}}]}");
+
+        expectRefusal("ann", "ann-secret", "the tag administrator");
+    }
+
+    @Test
+    void staleConnectionsAreReplacedWithinTheRequest() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open(PATTERN + IMPATIENT, "");
+        awaitLogin();
+
+        server.directory.closeAllConnections(false);
+        account("ann", "ann-secret");
+        long dropped = server.lastConnection;
+        server.isSilent = each -> each == dropped;
+        account("ann", "ann-secret");
+        long idle = server.lastConnection;
+        now.addAndGet(300_000);
+        account("ann", "ann-secret");
+        assertThat(List.of(dropped, idle, server.lastConnection)).doesNotHaveDuplicates();
+    }
+
+    /** The first login loads classes, for which a short timeout may not suffice. */
+    private void awaitLogin() {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> logIn("ann", "ann-secret") instanceof LoginResult.Accepted);
+    }
+
+    @Test
+    void aFrozenFirstServerCostsOneTimeoutAndReturnsAfterAProbe() throws Exception {
+        Server first = new Server("127.0.0.1");
+        Server second = new Server("127.0.0.2");
+        open(PATTERN + IMPATIENT + "auth_ldap.servers.2 = 127.0.0.2", "");
+        awaitLogin();
+        result(backend.probe());
+        first.isSilent = any -> true;
+        first.binds.clear();
+        second.binds.clear();
+
+        Stream.of(1, 2, 3).forEach(any -> account("ann", "ann-secret"));
+        assertThat(first.binds).hasSize(1);
+        assertThat(second.binds).hasSize(3);
+
+        first.isSilent = any -> false;
+        result(backend.probe());
+        account("bob", "bob-secret");
+        assertThat(first.binds).contains("uid=bob,o=test");
+    }
+
+    @Test
+    void anOutageNamesEachServer() throws Exception {
+        new Server("127.0.0.1").isSilent = any -> true;
+        open(PATTERN + "auth_ldap.timeout = 300\nauth_ldap.servers.2 = 127.0.0.2", "");
+
+        expectOutage("ann", "timed out after 300 ms; 127.0.0.2:" + port + ": Connection refused");
+    }
+
+    @Test
+    void tooManyWaitingRequestsAreAnOutage() throws Exception {
+        Server server = new Server("127.0.0.1");
+        server.isSilent = any -> true;
+        open(PATTERN + "auth_ldap.connection_pool_size = 1", "");
+        for (int i = 0; i <= 4_096; i++) {
+            backend.probe();
+        }
+
+        expectOutage("ann", "4096 requests are waiting");
+    }
+
+    @Test
+    void theDefaultTimeoutEndsBeforeTheHandshakeWithAnyNumberOfServers() {
+        for (String servers : List.of("a", "a,b", "a,b,c,d,e,f,g")) {
+            try (AuthBackend unused = LdapVariables.read(
+                            new EnvironmentSettings(Map.of("LEVERET_LDAP_SERVERS", servers)))
+                    .open(now::get)) {
+                assertThat(unused.timeout()).isBetween(Duration.ofSeconds(8), Duration.ofSeconds(9));
+            }
+        }
+    }
+
+    /** The certificate is for *.ldap.test and exact.test. No reason means that the login succeeds. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            cacertfile = $/ca.pem; sni = exact.test                                    |
+            cacertfile = $/ca.pem; sni = exact.test; versions.1 = tlsv1.2              |
+            cacertfile = $/ca.pem; sni = a.ldap.test; hostname_verification = wildcard |
+            verify = verify_none                                                       |
+            cacertfile = $/ca.pem; sni = a.ldap.test                                   | only by a wildcard
+            cacertfile = $/ca.pem; sni = other.test; hostname_verification = none      | other.test
+            cacertfile = $/ca.pem                                                      | 127.0.0.1 found
+            cacertfile = $/other.pem; sni = exact.test                                 | PKIX
+            """)
+    void tlsVerifiesChainAndNameBeforeAnyBind(String options, String reason) throws Exception {
+        authority("other");
+        // The builder's own method takes no wildcard.
+        GeneralNames names = new GeneralNames(Stream.of("*.ldap.test", "exact.test")
+                .map(each -> new GeneralName(GeneralName.dNSName, each))
+                .toArray(GeneralName[]::new));
+        X509Bundle own = new CertificateBuilder()
+                .subject("CN=ldap")
+                .addExtensionOctetString(Extension.subjectAlternativeName.getId(), false, names.getEncoded())
+                .buildIssuedBy(authority("ca"));
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(own.toKeyManagerFactory().getKeyManagers(), null, null);
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        String lines =
+                ("; " + options).replace("; ", "\nauth_ldap.ssl_options.").replace("$", folder.toString());
+
+        for (String mode : List.of("use_ssl", "use_starttls")) {
+            Server server = new Server(
+                    mode.equals("use_ssl")
+                            ? InMemoryListenerConfig.createLDAPSConfig(
+                                    "ldaps", loopback, port, tls.getServerSocketFactory(), tls.getSocketFactory())
+                            : InMemoryListenerConfig.createLDAPConfig("ldap", loopback, port, tls.getSocketFactory()));
+            open(PATTERN + "auth_ldap." + mode + " = true" + lines, "");
+            if (reason == null) {
+                account("ann", "ann-secret");
+            } else {
+                expectOutage("ann", reason);
+                assertThat(server.binds).isEmpty();
+            }
+            backend.close();
+            server.directory.close();
+        }
+    }
+
+    private X509Bundle authority(String name) throws Exception {
+        X509Bundle authority = new CertificateBuilder()
+                .subject("CN=" + name)
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        Files.writeString(folder.resolve(name + ".pem"), authority.getCertificatePEM());
+        return authority;
+    }
+
+    @Test
+    void aServerWithoutStartTlsGetsNoPassword() throws Exception {
+        Server server = new Server("127.0.0.1");
+        open(PATTERN + "auth_ldap.use_starttls = true", "");
+
+        expectOutage("ann", "127.0.0.1:" + port);
+        assertThat(server.binds).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {servers, []}                                             | needs 1 to 16 servers
+            {servers, ["ldaps://a"]}                                  | the port is auth_ldap.port
+            {servers, ["a:389"]}                                      | the port is auth_ldap.port
+            {pool_size, 0}                                            | LEVERET_LDAP_POOL_SIZE
+            {use_ssl, true}, {use_starttls, true}                     | set only one
+            {use_ssl, true}, {ssl_options, [{cacertfile, "/none"}]}   | cacertfile /none cannot be read
+            {user_dn_pattern, "cn=${vhost}"}                          | ${vhost} has no value before the login
+            {dn_lookup_attribute, "uid"}                              | auth_ldap.dn_lookup_base
+            {other_bind, {"cn=a", ""}}                                | needs both user_dn and password
+            {other_bind, {"cn=a", "a-secret", x}}                     | expected as_user or anon
+            {tag_queries, [{"management", {constant, true}}]}         | auth_ldap.tag_queries: at {"management"
+            """)
+    void wrongSettingsStopTheStart(String terms, String message) {
+        assertThatThrownBy(() -> open("", terms))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("a-secret");
+    }
+
+    @Test
+    void reportsHideThePasswords() throws IOException {
+        Map<String, String> variables =
+                variables("auth_ldap.ssl_options.password = hare", SERVICE.replace("-secret", "-hare"));
+
+        assertThat(variables.values()).contains("hare", "service-hare");
+        assertThat(ShownSettings.variables(variables).toString())
+                .contains("uid=service")
+                .doesNotContain("hare");
+    }
+}
