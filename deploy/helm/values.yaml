@@ -80,6 +80,35 @@ auth:
     sslOptionsVerify: verify_peer
     failIfNoPeerCert: true
 
+# LDAP checks passwords first, and then the internal users are tried. See docs/operating/ldap.md.
+ldap:
+  enabled: false
+  # Such as ldap://ldap.example.com:389. Its host is tried before those of "servers".
+  uri: ""
+  servers: []
+  # Default: that of the URI; or else 636 for TLS without startTls, and otherwise 389.
+  port: ""
+  # Such as cn=${username},ou=People,dc=example,dc=com.
+  userDnPattern: ""
+  # A search for the user's entry: by which account, where, and by which attribute.
+  binddn: ""
+  bindpw: ""
+  basedn: ""
+  uidField: ""
+  # false: tags and permissions are those of the internal user of that name. true: the queries in advancedConfiguration give them.
+  authorisationEnabled: false
+  tls:
+    enabled: false
+    startTls: false
+    skipVerify: false
+    verify: verify_peer
+    # A secret, where it is mounted, and its keys.
+    certificatesSecret: ""
+    certificatesMountPath: /opt/bitnami/rabbitmq/ldap/certs
+    CAFilename: ""
+    certFilename: ""
+    certKeyFilename: ""
+
 memoryHighWatermark:
   enabled: false
   # relative: a fraction of resources.limits.memory. absolute: a size such as 512Mi.

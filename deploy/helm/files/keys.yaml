@@ -31,11 +31,14 @@ applied: [
   metrics.serviceMonitor.relabelings, metrics.serviceMonitor.metricRelabelings, metrics.prometheusRule.enabled,
   metrics.prometheusRule.namespace, metrics.prometheusRule.additionalLabels, metrics.prometheusRule.builtIn,
   metrics.prometheusRule.rules, clustering.forceScaleDownTo, mirroring.enabled, mirroring.vhost, mirroring.pattern,
-  mirroring.priority, mirroring.definition, zones.enabled, zones.topologyKey, zones.whenUnsatisfiable, zones.createRole]
+  mirroring.priority, mirroring.definition, zones.enabled, zones.topologyKey, zones.whenUnsatisfiable, zones.createRole,
+  ldap.enabled, ldap.uri, ldap.servers, ldap.port, ldap.userDnPattern, ldap.user_dn_pattern, ldap.binddn, ldap.bindpw,
+  ldap.basedn, ldap.uidField, ldap.authorisationEnabled, ldap.tls.enabled, ldap.tls.startTls, ldap.tls.skipVerify,
+  ldap.tls.verify, ldap.tls.certificatesMountPath, ldap.tls.certificatesSecret, ldap.tls.CAFilename,
+  ldap.tls.certFilename, ldap.tls.certKeyFilename]
 
 # Nothing is installed if one of these is set.
 refused:
-  ldap.enabled: users cannot come from LDAP, and without it other people could log in than before. Create the users in Leveret
   configurationExistingSecret: the chart needs its own rabbitmq.conf. Use extraConfigurationExistingSecret
   advancedConfigurationExistingSecret: it may say who can log in, and the chart does not read it. Use advancedConfiguration
   auth.tls.overrideCaCertificate: other clients would be trusted than before. Put the authority into ca.crt of auth.tls.existingSecret
@@ -49,9 +52,16 @@ usualLines:
   - '(queue_(master|leader)_locator|total_memory_available_override_value|prometheus\.tcp\.port) *= *\{\{.*'
   - '(listeners\.(ssl|tcp)\.default|management\.tcp\.port|ssl_options\.(verify|fail_if_no_peer_cert|password)) *= *\{\{.*'
   - '(loopback_users|vm_memory_high_watermark)\..*= *\{\{.*'
-  - '(cluster_partition_handling|tcp_listen_options\.|auth_ldap\.).*'
+  - '(cluster_partition_handling|tcp_listen_options\.).*'
   - 'ssl_options\.(cacertfile|certfile|keyfile) *= */opt/bitnami/rabbitmq/certs/.*'
   - 'default_pass = CHANGEME|queue_master_locator = min-masters|loopback_users\.guest = false|prometheus\.tcp\.port = 9419'
+
+# The same for the lines between "if .Values.ldap.enabled" and its end, if that is true.
+usualLdapLines:
+  - '(#.*|\{\{.*\}\})?'
+  - 'auth_ldap\..*= *\{\{.*'
+  - 'auth_backends\.(1\.authn = ldap|1\.authz = \{\{ ternary "ldap" "internal" .*|2 = internal)'
+  - 'auth_ldap\.ssl_options\.(verify = verify_none|fail_if_no_peer_cert = false)'
 
 # Why these have no effect.
 ignored:
@@ -65,7 +75,6 @@ ignored:
   configuration: the chart writes its own rabbitmq.conf from the other values
   featureFlags: feature flags switch on by themselves
   ingress.selfSigned: the chart makes no certificate for the ingress. Name one in ingress.existingSecret
-  ldap: users cannot come from LDAP
   maxAvailableSchedulers: there is no Erlang
   metrics.plugins: metrics are built in
   onlineSchedulers: there is no Erlang

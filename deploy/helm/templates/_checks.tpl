@@ -94,15 +94,19 @@ map, the map, and the keys that it must have.
 {{/* Fails for lines that somebody has added to Bitnami's "configuration". It names only their keys, which are no secrets. */}}
 {{- define "leveret.checkConfiguration" -}}
 {{- $usual := (.Files.Get "files/keys.yaml" | fromYaml).usualLines | join "|" | printf "^(%s)$" }}
+{{- $usualLdap := (.Files.Get "files/keys.yaml" | fromYaml).usualLdapLines | join "|" | printf "^(%s)$" }}
+{{- $hasLdap := (.Values.ldap).enabled }}
 {{- $own := list }}
 {{- $ldapDepth := 0 }}
 {{- range .Values.configuration | default "" | toString | splitList "\n" }}
   {{- $line := trim . }}
-  {{- /* The block for LDAP is off, because ldap.enabled is refused. */}}
   {{- if or $ldapDepth (regexMatch `^\{\{-? *if \.Values\.ldap\.enabled *-?\}\}$` $line) }}
     {{- $begun := regexFindAll `\{\{-? *(if|range|with) ` $line -1 | len }}
     {{- $ldapDepth = regexFindAll `\{\{-? *end\b` $line -1 | len | sub (add $ldapDepth $begun) }}
-  {{- else if not (regexMatch $usual $line) }}
+    {{- if and $hasLdap (not (regexMatch $usualLdap $line)) }}
+      {{- $own = splitList "=" $line | first | trim | append $own }}
+    {{- end }}
+  {{- else if not (or (regexMatch $usual $line) (and (not $hasLdap) (hasPrefix "auth_ldap." $line))) }}
     {{- $own = splitList "=" $line | first | trim | append $own }}
   {{- end }}
 {{- end }}

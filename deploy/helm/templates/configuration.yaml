@@ -25,6 +25,9 @@ stringData:
     ssl_options.verify = {{ .Values.auth.tls.sslOptionsVerify }}
     ssl_options.fail_if_no_peer_cert = {{ .Values.auth.tls.failIfNoPeerCert }}
     {{- end }}
+    {{- if (.Values.ldap).enabled }}
+    {{- include "leveret.ldap" .Values.ldap | nindent 4 }}
+    {{- end }}
     {{- if .Values.loadDefinition.enabled }}
     load_definitions = {{ .Values.loadDefinition.file }}
     {{- end }}

@@ -4,6 +4,7 @@
 {{- $hasZones := (.Values.zones).enabled }}
 {{- $selector := dict "matchLabels" (include "leveret.selector" . | fromYaml) }}
 {{- $hasDefinitions := and .Values.loadDefinition.enabled .Values.loadDefinition.existingSecret }}
+{{- $ldapSecret := and (.Values.ldap).enabled ((.Values.ldap).tls).enabled ((.Values.ldap).tls).certificatesSecret }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "leveret.metadata" (dict "root" .) }}
@@ -121,6 +122,9 @@ spec:
             {{- if $hasZones }}
             - {name: zone, mountPath: /etc/leveret-zone, readOnly: true}
             {{- end }}
+            {{- if $ldapSecret }}
+            - {name: ldap-certificates, mountPath: {{ include "leveret.ldapCertificates" .Values.ldap.tls | quote }}, readOnly: true}
+            {{- end }}
             {{- if $hasDefinitions }}
             - {name: definitions, mountPath: {{ dir .Values.loadDefinition.file | quote }}, readOnly: true}
             {{- end }}
@@ -159,6 +163,11 @@ spec:
             sources:
               - serviceAccountToken: {path: token}
               - configMap: {name: kube-root-ca.crt}
+        {{- end }}
+        {{- if $ldapSecret }}
+        - name: ldap-certificates
+          secret:
+            secretName: {{ tpl $ldapSecret . }}
         {{- end }}
         {{- if $hasDefinitions }}
         - name: definitions

@@ -126,7 +126,7 @@ class HelmChartTest {
     /** As after {@code --reuse-values} from the chart of release 1.0.0. */
     @Test
     void valuesWithoutTheNewerDefaultsStillRender() {
-        assertThat(template("mirroring=null", "zones=null", "clustering.forceScaleDownTo=null"))
+        assertThat(template("mirroring=null", "zones=null", "ldap=null", "clustering.forceScaleDownTo=null"))
                 .isEqualTo(template());
     }
 
@@ -216,21 +216,80 @@ class HelmChartTest {
     }
 
     @Test
-    void existingSecretsBalancerAndIngressWorkOnceLdapIsOff() throws IOException {
-        assertThatThrownBy(() -> HelmRelease.of("3-ingress-existing-secret")).hasMessageContaining("ldap.enabled: ");
-        HelmRelease release = HelmRelease.of("3-ingress-existing-secret", "ldap.enabled=false");
+    void existingSecretsBalancerIngressAndLdapWork() throws IOException {
+        HelmRelease release = HelmRelease.of("3-ingress-existing-secret");
         RabbitMqSettings settings = release.settings("mq-2", folder);
 
         assertThat(settings.environment())
                 .containsEntry("LEVERET_DEFAULT_PASS", "mq-credentials/rabbitmq-password")
-                .containsEntry("LEVERET_SECRET", Cookie.secret("mq-credentials/rabbitmq-erlang-cookie"));
-        assertThat(settings.remarks().toString()).contains("rabbitmq_auth_backend_ldap");
+                .containsEntry("LEVERET_SECRET", Cookie.secret("mq-credentials/rabbitmq-erlang-cookie"))
+                .containsEntry("LEVERET_AUTH_BACKENDS", "ldap+internal,internal")
+                .containsEntry("LEVERET_LDAP_SERVERS", "ldap.example.test")
+                .containsEntry("LEVERET_LDAP_PORT", "389")
+                .containsEntry("LEVERET_LDAP_USER_DN_PATTERN", "cn=${username},ou=People,dc=example,dc=test")
+                .containsKey("LEVERET_LDAP_TAG_QUERIES");
+        assertThat(settings.remarks().toString()).doesNotContain("ldap");
         expect(release.find("Service", "mq"), "/spec/type", "LoadBalancer");
         expect(release.find("Service", "mq"), "/spec/loadBalancerSourceRanges/0", "192.0.2.0/24");
         expect(release.spec("Ingress"), "/tls/0/secretName", "mq.example.test-tls");
         expect(release.spec("Ingress"), "/rules/0/http/paths/0/backend/service/name", "mq");
         expect(release.pod(), "/initContainers/0/name", "sysctl");
-        assertThat(release.notes()).contains("communityPlugins: nothing is downloaded", "ldap.servers: ");
+        assertThat(release.notes())
+                .contains("communityPlugins: nothing is downloaded")
+                .doesNotContain("ldap.");
+    }
+
+    @Test
+    void ldapSearchesOverTlsWithTheCertificatesOfASecret() throws IOException {
+        HelmRelease release = HelmRelease.of("7-ldap");
+        Map<String, String> node = release.settings("shop-leveret-0", folder).environment();
+
+        assertThat(node)
+                .containsEntry("LEVERET_AUTH_BACKENDS", "ldap,internal")
+                .containsEntry("LEVERET_LDAP_SERVERS", "dc1.example.test,dc2.example.test")
+                .containsEntry("LEVERET_LDAP_PORT", "3269")
+                .containsEntry("LEVERET_LDAP_USE_SSL", "true")
+                .containsEntry("LEVERET_LDAP_TLS_VERIFY", "verify_peer")
+                .containsEntry("LEVERET_LDAP_DN_LOOKUP_ATTRIBUTE", "sAMAccountName")
+                .containsEntry("LEVERET_LDAP_DN_LOOKUP_BASE", "dc=example,dc=test")
+                .containsEntry("LEVERET_LDAP_DN_LOOKUP_BIND_DN", "cn=mq,dc=example,dc=test")
+                .containsEntry("LEVERET_LDAP_DN_LOOKUP_BIND_PASSWORD", "tea #4 two");
+        assertThat(release.file(node.get("LEVERET_LDAP_TLS_CA"))).isEqualTo("directory/ca.crt");
+        assertThat(release.file(node.get("LEVERET_LDAP_TLS_KEY"))).isEqualTo("directory/tls.key");
+        assertThat(release.notes()).doesNotContain("These values");
+        assertThat(HelmRelease.of("7-ldap", "ldap.uri=", "ldap.tls.startTls=true", "ldap.tls.skipVerify=true")
+                        .settings("shop-leveret-0", folder)
+                        .environment())
+                .containsEntry("LEVERET_LDAP_PORT", "389")
+                .containsEntry("LEVERET_LDAP_USE_STARTTLS", "true")
+                .containsEntry("LEVERET_LDAP_TLS_VERIFY", "verify_none")
+                .doesNotContainKey("LEVERET_LDAP_USE_SSL");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ldap.uri=dc1.example.test",
+                "ldap.tls.enabled=false",
+                "ldap.bindpw=",
+                "ldap.bindpw=12345678",
+                "ldap.basedn=",
+                "ldap.tls.certKeyFilename="
+            })
+    void anLdapValueThatCannotWorkIsRefusedByItsName(String value) {
+        assertThatThrownBy(() -> HelmRelease.of("7-ldap", value)).hasMessageContaining(value.split("=")[0] + ": ");
+    }
+
+    @Test
+    void changesInBitnamisBlockForLdapCountWhenItIsOn() throws IOException {
+        String[] on = {"ldap.enabled=true", "ldap.uri=ldap://dc1"};
+
+        assertThat(HelmRelease.of("5-copied", on)
+                        .settings("shop-leveret-0", folder)
+                        .environment())
+                .containsEntry("LEVERET_LDAP_SERVERS", "dc1");
+        assertThatThrownBy(() -> HelmRelease.of("6-own-configuration", on))
+                .hasMessageContaining("extraConfiguration: auth_backends.2, auth_backends.1, default_pass\n");
     }
 
     @Test
