@@ -67,7 +67,18 @@ public final class BrokerFiles {
 
     private static Map<String, Object> resource(String vhost, String name, String type) {
         return Map.of(
-                "vhost", vhost, "name", name, "type", type, "durable", true, "auto_delete", false, "arguments", Map.of());
+                "vhost",
+                vhost,
+                "name",
+                name,
+                "type",
+                type,
+                "durable",
+                true,
+                "auto_delete",
+                false,
+                "arguments",
+                Map.of());
     }
 
     private void define(String section, Map<String, Object> entry) {
