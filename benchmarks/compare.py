@@ -67,6 +67,7 @@ class Cluster(Processes):
         self.name, address = text.split("=")
         port, _, kind = address.partition(":")
         self.port = int(port)
+        self.stream_login = "guest:guest"
         self.arguments = {"x-queue-type": kind} if kind else {}
         super().__init__(self.port, self.port + 2)
         if len(self.pids) != 3:
@@ -171,7 +172,8 @@ def stream(cluster: Cluster, class_path: str, seconds: int, consumer_node: int =
     def start(node: int, *options: str) -> subprocess.Popen[bytes]:
         return subprocess.Popen(
             [*JAVA, "-cp", class_path, "com.rabbitmq.perf.PerfTest",
-             "--uri", f"amqp://127.0.0.1:{cluster.port + node}", "--predeclared", "--queue", QUEUE, "--routing-key", QUEUE,
+             "--uri", f"amqp://{cluster.stream_login}@127.0.0.1:{cluster.port + node}",
+             "--predeclared", "--queue", QUEUE, "--routing-key", QUEUE,
              "--time", str(seconds), "--size", "1000", "--flag", "persistent", *options],
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 

@@ -156,13 +156,14 @@ def pauses(clusters: list[Cluster], chart_file: str | None) -> None:
             Path(chart_file).write_text("\n".join(chart.timeline(confirms, FREEZE_SECONDS)) + "\n")
 
 
+async def answer(call: Callable[..., object], *words: object, name: str = "callback", **options: object) -> Any:
+    result = asyncio.get_running_loop().create_future()
+    call(*words, **{name: result.set_result}, **options)
+    return await asyncio.wait_for(result, 240)
+
+
 async def storm(port: int) -> float:
     """Each client connects, declares an exclusive queue, binds it three times and consumes."""
-    async def answer(call: Callable[..., object], *words: object, name: str = "callback", **options: object) -> Any:
-        result = asyncio.get_running_loop().create_future()
-        call(*words, **{name: result.set_result}, **options)
-        return await asyncio.wait_for(result, 240)
-
     async def arrive(client: int) -> Any:
         async with places:
             address = pika.ConnectionParameters(
