@@ -58,6 +58,8 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <!-- The LDAP client. Of its licences, Leveret takes Apache 2.0. -->
     <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
+    <!-- Parses and verifies OAuth 2 tokens. -->
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <!-- Connects shovels with other brokers, and is a client in tests. -->
     <amqp-client.version>5.28.0</amqp-client.version>
     <!-- RabbitMQ's client of the HTTP API, for tests. This line was made for RabbitMQ 3. -->
@@ -100,6 +102,7 @@
       <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid-ldapsdk.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus-jose-jwt.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>${amqp-client.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><version>${rabbitmq-http-client.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>

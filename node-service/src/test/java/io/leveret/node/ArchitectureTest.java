@@ -51,6 +51,7 @@ class ArchitectureTest {
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.raft")),
             entry("io.prometheus..", Set.of("prometheus")),
+            entry("com.nimbusds..", Set.of("auth.oauth")),
             entry("com.rabbitmq..", Set.of()),
             entry("java.nio.channels..", Set.of("journal", "runtime", "standby")));
 

@@ -6,7 +6,10 @@ import java.util.List;
 public final class Plugins {
     /** Their names, sorted. */
     public static final List<String> BUILT_IN = List.of(
+            "rabbitmq_auth_backend_cache",
+            "rabbitmq_auth_backend_http",
             "rabbitmq_auth_backend_ldap",
+            "rabbitmq_auth_backend_oauth2",
             "rabbitmq_auth_mechanism_ssl",
             "rabbitmq_consistent_hash_exchange",
             "rabbitmq_delayed_message_exchange",

@@ -35,7 +35,8 @@ final class AuthSettings {
                     List.of(Map.entry(written.authn(), link.authn()), Map.entry(written.authz(), link.authz()))) {
                 boolean isCached = role.getKey().equals(CACHE);
                 if (!role.getValue().equals(AuthBackend.INTERNAL)) {
-                    backends.computeIfAbsent(role.getValue(), name -> backend(name, isCached ? CACHED : CHAIN, settings));
+                    backends.computeIfAbsent(
+                            role.getValue(), name -> backend(name, isCached ? CACHED : CHAIN, settings));
                 }
                 if (isCached) {
                     cached.add(role.getValue());
@@ -58,6 +59,8 @@ final class AuthSettings {
     private static BackendSettings backend(String name, String variable, EnvironmentSettings settings) {
         return switch (name) {
             case AuthBackend.LDAP -> LdapVariables.read(settings);
+            case AuthBackend.HTTP -> HttpBackendVariables.read(settings);
+            case AuthBackend.OAUTH2 -> OAuthVariables.read(settings);
             default ->
                 throw new ConfigException(
                         variable + ": " + Values.invalid("backend", name, "internal, ldap, http or oauth2"));

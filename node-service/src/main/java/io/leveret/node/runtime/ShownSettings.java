@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /** Settings as they may appear in a report, which people pass on. Pure. */
 public final class ShownSettings {
     /** Values count, too: options of Java and shovels have passwords inside. */
-    private static final Pattern SECRET = Pattern.compile("(?i)pass|secret|cookie|token|access_key|shovels|://.*@");
+    private static final Pattern SECRET =
+            Pattern.compile("(?i)pass|secret|cookie|token|access_key|signing_keys|shovels|://.*[@?]");
 
     private static final String HIDDEN = "(hidden)";
 

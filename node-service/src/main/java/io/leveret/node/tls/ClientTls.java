@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -142,9 +143,17 @@ public record ClientTls(
 
     /** Makes a request use these settings. */
     public void applyTo(HttpsURLConnection request) {
-        request.setSSLSocketFactory(new LayeredSockets(this::connect));
-        // The handshake has checked the name, if it is to be checked.
-        request.setHostnameVerifier((host, session) -> true);
+        forRequests().accept(request);
+    }
+
+    /** The same for any number of requests, which then share their idle connections. */
+    public Consumer<HttpsURLConnection> forRequests() {
+        LayeredSockets sockets = new LayeredSockets(this::connect);
+        return request -> {
+            request.setSSLSocketFactory(sockets);
+            // The handshake has checked the name, if it is to be checked.
+            request.setHostnameVerifier((host, session) -> true);
+        };
     }
 
     /** Reads the files. The check of names and depth is not part of it. */

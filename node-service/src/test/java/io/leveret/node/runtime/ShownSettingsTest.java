@@ -17,12 +17,18 @@ class ShownSettingsTest {
                 "amqp://me:clover@host",
                 "LEVERET_JAVA_OPTS",
                 "-DkeyStorePassword=clover",
+                "LEVERET_OAUTH2_SIGNING_KEYS",
+                "clover",
+                "LEVERET_OAUTH2_RESOURCE_SERVERS",
+                "[{a,[{key_config,[{signing_keys,clover}]}]}]",
+                "LEVERET_AUTH_HTTP_USER_URL",
+                "https://host/user?code=clover",
                 "OF_ANOTHER_PROGRAM",
                 "clover",
                 "LEVERET_SECRET_FILE",
                 "/run/secret"));
 
-        assertThat(shown).hasSize(5).containsEntry("LEVERET_SECRET_FILE", "/run/secret");
+        assertThat(shown).hasSize(8).containsEntry("LEVERET_SECRET_FILE", "/run/secret");
         assertThat(shown.toString()).doesNotContain("clover");
         assertThat(ShownSettings.option("-DkeyStorePassword=clover")).isEqualTo("-DkeyStorePassword=(hidden)");
     }

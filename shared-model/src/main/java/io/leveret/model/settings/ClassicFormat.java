@@ -1,12 +1,12 @@
 package io.leveret.model.settings;
 
-import java.util.Set;
 import io.leveret.model.settings.ErlangTerm.Atom;
 import io.leveret.model.settings.ErlangTerm.Digits;
 import io.leveret.model.settings.ErlangTerm.Sequence;
 import io.leveret.model.settings.ErlangTerm.Tuple;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +32,8 @@ final class ClassicFormat {
             Map.entry("log_levels", "log"),
             Map.entry("auth_ldap.pool_size", "auth_ldap.connection_pool_size"),
             Map.entry("auth_ldap.ssl_hostname_verification", "auth_ldap.ssl_options.hostname_verification"),
+            Map.entry("auth_oauth2.extra_scopes_source", "auth_oauth2.additional_scopes_key"),
+            Map.entry("auth_http.ssl_hostname_verification", "auth_http.ssl_options.hostname_verification"),
             Map.entry("kernel.net_ticktime", "net_ticktime"),
             Map.entry("kernel.inet_dist_use_interface", "distribution.listener.interface"),
             Map.entry("kernel.inet_dist_listen_min", "distribution.listener.port_range.min"),
@@ -60,6 +62,9 @@ final class ClassicFormat {
             "auth_ldap.resource_access_query",
             "auth_ldap.topic_access_query",
             "auth_ldap.tag_queries",
+            "auth_oauth2.key_config.signing_keys",
+            "auth_oauth2.oauth_providers",
+            "auth_oauth2.resource_servers",
             "auth_oauth2.scope_aliases");
 
     private static final int IPV6_GROUPS = 8;
@@ -99,6 +104,7 @@ final class ClassicFormat {
                 String key = prefix + pair.elements().get(0).word();
                 String renamed = RENAMED.getOrDefault(key, key);
                 into.clear(renamed);
+                OAuthKeys.clearFor(renamed, into);
                 try {
                     add(file + ":" + pair.line(), renamed, pair.elements().get(1));
                 } catch (IllegalArgumentException e) {
@@ -180,7 +186,9 @@ final class ClassicFormat {
     }
 
     private void put(String place, String key, String value) {
-        String full = COMPLETED.getOrDefault(key, key).replace("prometheus.ssl.ssl_opts.", "prometheus.ssl.");
+        String full = COMPLETED
+                .getOrDefault(key, OAuthKeys.inConf(key))
+                .replace("prometheus.ssl.ssl_opts.", "prometheus.ssl.");
         boolean isCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
         boolean isWithoutLimit = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
         into.putTerm(new Setting(place, isCategory ? full + ".level" : full, isWithoutLimit ? "0" : value));

@@ -50,7 +50,8 @@ final class ConfFormat {
             }
             String key = parts.group(1).replace("\\.", ".");
             String value = value(place + " " + key, parts.group(2), warnings);
-            if (value.isEmpty()) {
+            if (value.isEmpty()
+                    && !(key.endsWith(".scope_prefix") && parts.group(2).startsWith("''"))) {
                 faults.add(place + " " + key + ": no value");
             } else {
                 if (!parts.group(2).startsWith("'") && PASTED.matcher(value).matches()) {

@@ -26,7 +26,7 @@ final class Substitution {
         for (Setting each : written) {
             try {
                 String value = substitution.expand(each.value(), 0);
-                if (value.isEmpty()) {
+                if (value.isEmpty() && !each.value().isEmpty()) {
                     remarks.fault(each, "no value, because " + each.value() + " is empty");
                 } else {
                     into.put(new Setting(each.place(), each.key(), value));

@@ -27,6 +27,7 @@ final class Translation {
     private final VhostDefaults forVhosts = new VhostDefaults();
     private final List<Setting> writtenForVhosts = new ArrayList<>();
     private final AuthChain authChain = new AuthChain();
+    private final OAuthKeys oauth = new OAuthKeys();
     private final Discovery discovery;
     private boolean hasLoopbackUsers;
     private boolean hasTags;
@@ -103,6 +104,8 @@ final class Translation {
             discovery.set(setting);
         } else if (key.startsWith("loopback_users")) {
             loopbackUser(key, value);
+        } else if (key.startsWith(OAuthKeys.PREFIX)) {
+            oauth.add(setting, variable, variables, remarks);
         } else if (key.contains(".versions.")) {
             tlsVersion(setting, variable);
         } else if (variable.equals(AuthChain.CHAIN) || variable.equals(AuthChain.CACHED)) {

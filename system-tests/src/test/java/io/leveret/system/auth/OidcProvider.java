@@ -183,7 +183,9 @@ public final class OidcProvider implements AutoCloseable {
                         .timeout(Duration.ofSeconds(60))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as("%s, see %s", response.body(), folder).isEqualTo(200);
+        assertThat(response.statusCode())
+                .as("%s, see %s", response.body(), folder)
+                .isEqualTo(200);
         return response.body();
     }
 

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param key null if the scope allows no key of a topic exchange
  */
 public record Scope(
-        Permission permission, Glob vhost, Glob name, @Nullable Glob key) {
+        Permission permission,
+        Glob vhost,
+        Glob name,
+        @Nullable Glob key) {
 
     /** Null if the text is no such scope. */
     public static @Nullable Scope parse(String text) {
@@ -79,29 +82,31 @@ public record Scope(
             return new Glob(List.of(text));
         }
 
-        static Glob parse(String text) {
+        /** @throws IllegalArgumentException for invalid percent-encoding */
+        public static Glob parse(String text) {
             return new Glob(Stream.of(text.split("\\*", -1))
                     .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
                     .toList());
         }
 
+        /** As in RabbitMQ, a star ends at the first match of what follows, so {@code *.log} does not match a.log.log. */
         public boolean matches(String text) {
-            int last = pieces.size() - 1;
-            if (last == 0) {
-                return text.equals(pieces.get(0));
-            }
             if (!text.startsWith(pieces.get(0))) {
                 return false;
             }
             int from = pieces.get(0).length();
-            for (int i = 1; i < last; i++) {
-                int at = text.indexOf(pieces.get(i), from);
+            for (int i = 1; i < pieces.size(); i++) {
+                String piece = pieces.get(i);
+                if (piece.isEmpty() && i == pieces.size() - 1) {
+                    return true;
+                }
+                int at = from == text.length() ? -1 : text.indexOf(piece, from);
                 if (at < 0) {
                     return false;
                 }
-                from = at + pieces.get(i).length();
+                from = at + piece.length();
             }
-            return text.length() - from >= pieces.get(last).length() && text.endsWith(pieces.get(last));
+            return from == text.length();
         }
 
         @Override

@@ -1,0 +1,16 @@
+package io.leveret.node.auth.http;
+
+import io.leveret.node.auth.web.WebAddress;
+import io.leveret.node.tls.ClientTls;
+import java.time.Duration;
+
+/** The service that {@code auth_http.*} describes. */
+public record HttpSettings(
+        boolean isPost,
+        WebAddress user,
+        WebAddress vhost,
+        WebAddress resource,
+        WebAddress topic,
+        Duration connectTimeout,
+        Duration requestTimeout,
+        ClientTls tls) {}

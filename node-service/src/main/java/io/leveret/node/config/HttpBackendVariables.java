@@ -1,0 +1,67 @@
+package io.leveret.node.config;
+
+import io.leveret.model.Values;
+import io.leveret.node.auth.http.HttpBackend;
+import io.leveret.node.auth.http.HttpSettings;
+import io.leveret.node.auth.web.WebAddress;
+import io.leveret.node.broker.auth.BackendSettings;
+import io.leveret.node.tls.ClientTls;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Reads the settings of the HTTP authentication backend. */
+final class HttpBackendVariables {
+    private static final String METHOD = "LEVERET_AUTH_HTTP_METHOD";
+
+    /** The variables of the options of {@link ClientTls}. */
+    private static final Map<String, String> TLS = Map.of(
+            "verify", "LEVERET_AUTH_HTTP_TLS_VERIFY",
+            "cacertfile", "LEVERET_AUTH_HTTP_CA",
+            "certfile", "LEVERET_AUTH_HTTP_TLS_CERTIFICATE",
+            "keyfile", "LEVERET_AUTH_HTTP_TLS_KEY",
+            "password", "LEVERET_AUTH_HTTP_TLS_PASSWORD",
+            "server_name_indication", "LEVERET_AUTH_HTTP_TLS_SERVER_NAME",
+            "depth", "LEVERET_AUTH_HTTP_TLS_DEPTH");
+
+    private HttpBackendVariables() {}
+
+    static BackendSettings read(EnvironmentSettings settings) {
+        String method = settings.text(METHOD, "get");
+        if (!method.equals("get") && !method.equals("post")) {
+            throw new ConfigException(METHOD + ": " + Values.invalid("method", method, "get or post"));
+        }
+        HttpSettings service = new HttpSettings(
+                method.equals("post"),
+                address(settings, "LEVERET_AUTH_HTTP_USER_URL", "user"),
+                address(settings, "LEVERET_AUTH_HTTP_VHOST_URL", "vhost"),
+                address(settings, "LEVERET_AUTH_HTTP_RESOURCE_URL", "resource"),
+                address(settings, "LEVERET_AUTH_HTTP_TOPIC_URL", "topic"),
+                timeout(settings, "LEVERET_AUTH_HTTP_CONNECT_TIMEOUT_MILLIS", 3_000),
+                timeout(settings, "LEVERET_AUTH_HTTP_REQUEST_TIMEOUT_MILLIS", 5_000),
+                tls(settings));
+        return clock -> new HttpBackend(service, clock);
+    }
+
+    private static WebAddress address(EnvironmentSettings settings, String variable, String request) {
+        try {
+            return WebAddress.parse(settings.text(variable, "http://localhost:8000/auth/" + request));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(variable + ": " + e.getMessage());
+        }
+    }
+
+    private static Duration timeout(EnvironmentSettings settings, String variable, int fallback) {
+        Duration timeout = settings.millis(variable, fallback, 1);
+        if (timeout.isZero()) {
+            throw new ConfigException(variable + ": " + Values.invalid("timeout", "0", "at least 1 millisecond"));
+        }
+        return timeout;
+    }
+
+    private static ClientTls tls(EnvironmentSettings settings) {
+        Map<String, String> options = new HashMap<>();
+        TLS.forEach((option, variable) -> options.compute(option, (key, absent) -> settings.given(variable)));
+        return WebTls.checked("auth_http.ssl_options", options);
+    }
+}

@@ -1,0 +1,95 @@
+package io.leveret.node.config;
+
+import io.leveret.model.Values;
+import io.leveret.model.settings.ErlangTerm;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An Erlang map or property list from a setting. Its methods throw {@link ConfigException}, and quote no value.
+ *
+ * @param where names it in exceptions
+ */
+record TermMap(String where, Map<String, ErlangTerm> entries) {
+
+    /** Null if the variable is not set. */
+    static @Nullable TermMap read(EnvironmentSettings settings, String variable) {
+        String source = settings.given(variable);
+        try {
+            return source == null ? null : of(variable, ErlangTerm.parse(source));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(variable + ": " + e.getMessage());
+        }
+    }
+
+    static TermMap of(String where, ErlangTerm term) {
+        if (!(term instanceof ErlangTerm.Sequence list)) {
+            throw new ConfigException(where + ": expected a map, or a list of {key, value}");
+        }
+        Map<String, ErlangTerm> entries = new LinkedHashMap<>();
+        for (ErlangTerm each : list.elements()) {
+            if (!(each instanceof ErlangTerm.Tuple pair) || pair.elements().size() != 2) {
+                throw new ConfigException(where + ": expected a map, or a list of {key, value}");
+            }
+            entries.putIfAbsent(pair.elements().get(0).word(), pair.elements().get(1));
+        }
+        return new TermMap(where, entries);
+    }
+
+    /** Refuses other keys, because a misspelt restriction would let more users in. */
+    TermMap withOnly(String... keys) {
+        for (String each : entries.keySet()) {
+            if (!List.of(keys).contains(each)) {
+                throw new ConfigException(where + ": " + Values.invalid("key", each, String.join(", ", keys)));
+            }
+        }
+        return this;
+    }
+
+    @Nullable
+    String text(String key) {
+        ErlangTerm value = entries.get(key);
+        if (value != null && !value.isSimple()) {
+            throw new ConfigException(where + ", " + key + ": expected a string");
+        }
+        return value == null ? null : value.word();
+    }
+
+    String text(String key, String fallback) {
+        String value = text(key);
+        return value == null ? fallback : value;
+    }
+
+    /** A list of strings, or a single one. */
+    List<String> texts(String key, List<String> fallback) {
+        ErlangTerm value = entries.get(key);
+        if (value == null) {
+            return fallback;
+        }
+        List<ErlangTerm> elements = value instanceof ErlangTerm.Sequence list ? list.elements() : List.of(value);
+        if (!elements.stream().allMatch(ErlangTerm::isSimple)) {
+            throw new ConfigException(where + ", " + key + ": expected a list of strings");
+        }
+        return elements.stream().map(ErlangTerm::word).toList();
+    }
+
+    @Nullable
+    TermMap map(String key) {
+        ErlangTerm value = entries.get(key);
+        return value == null ? null : of(where + ", " + key, value);
+    }
+
+    /** Its values, which are maps, by their keys. */
+    Map<String, TermMap> maps() {
+        Map<String, TermMap> maps = new LinkedHashMap<>();
+        entries.forEach((key, value) -> maps.put(key, of(where + ", " + key, value)));
+        return maps;
+    }
+
+    @Override
+    public String toString() {
+        return where;
+    }
+}

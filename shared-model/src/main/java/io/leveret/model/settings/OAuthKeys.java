@@ -1,0 +1,92 @@
+package io.leveret.model.settings;
+
+import io.leveret.model.settings.ErlangTerm.Atom;
+import io.leveret.model.settings.ErlangTerm.Sequence;
+import io.leveret.model.settings.ErlangTerm.Text;
+import io.leveret.model.settings.ErlangTerm.Tuple;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The keys of {@code auth_oauth2} whose two forms differ. Signing keys, providers and resource servers become the terms
+ * that {@code advanced.config} has for them, so that a node reads and validates one form.
+ */
+final class OAuthKeys {
+    static final String PREFIX = "auth_oauth2.";
+
+    private static final String KEY_CONFIG = PREFIX + "key_config";
+    private static final String SIGNING_KEYS = PREFIX + "signing_keys.";
+    /** What {@code key_config} holds, besides the TLS options. */
+    private static final List<String> OF_KEYS = List.of("signing_keys", "default_key", "jwks_url", "algorithms");
+
+    private static final Pattern NAMED = Pattern.compile("auth_oauth2\\.\\w+\\.(.+?)\\.(https\\.)?(\\w+)");
+
+    private final Map<String, Node> byVariable = new LinkedHashMap<>();
+
+    private static final class Node {
+        private final List<ErlangTerm> pairs = new ArrayList<>();
+        private final Map<String, Node> children = new LinkedHashMap<>();
+
+        Node child(String name) {
+            return children.computeIfAbsent(name, key -> new Node());
+        }
+
+        ErlangTerm term() {
+            List<ErlangTerm> all = new ArrayList<>(pairs);
+            children.forEach((name, child) -> all.add(pair(new Text(name), child.term())));
+            return new Sequence(all);
+        }
+    }
+
+    /** The key of {@code rabbitmq.conf} for one below {@code key_config}. Others stay as they are. */
+    static String inConf(String key) {
+        if (!key.startsWith(KEY_CONFIG + ".")) {
+            return key;
+        }
+        String rest = key.substring(KEY_CONFIG.length() + 1);
+        return PREFIX + (OF_KEYS.stream().anyMatch(rest::startsWith) ? "" : "https.") + rest;
+    }
+
+    /** As in RabbitMQ, a {@code key_config} replaces all that {@code rabbitmq.conf} has put into it. */
+    static void clearFor(String key, SettingMap settings) {
+        if (key.equals(KEY_CONFIG)) {
+            OF_KEYS.forEach(each -> settings.clear(PREFIX + each));
+            settings.clear(PREFIX + "https");
+        }
+    }
+
+    void add(Setting setting, String variable, Map<String, String> variables, SettingsReport remarks) {
+        Node all = byVariable.computeIfAbsent(variable, key -> new Node());
+        Matcher named = NAMED.matcher(setting.key());
+        if (setting.key().equals(PREFIX + "scope_prefix")) {
+            // A blank variable counts as unset.
+            variables.put(variable, setting.value().isEmpty() ? "''" : setting.value());
+            return;
+        } else if (setting.key().startsWith(SIGNING_KEYS)) {
+            all.pairs.add(pair(
+                    new Text(setting.key().substring(SIGNING_KEYS.length())),
+                    pair(new Atom("pem_file"), new Text(setting.value()))));
+        } else if (named.matches()) {
+            Node one = all.child(named.group(1));
+            (named.group(2) == null ? one : one.child("https"))
+                    .pairs.add(pair(new Atom(named.group(3)), new Text(setting.value())));
+            if (named.group(3).equals("additional_scopes_key")) {
+                remarks.warn(
+                        setting,
+                        "no effect, as in RabbitMQ 3.13.7. Set auth_oauth2.additional_scopes_key, or this server's"
+                                + " extra_scopes_source in advanced.config");
+            }
+        } else {
+            remarks.fault(setting, "expected a name and then a setting, such as " + setting.key() + ".id");
+        }
+        variables.put(variable, all.term().source());
+    }
+
+    private static ErlangTerm pair(ErlangTerm key, ErlangTerm value) {
+        return new Tuple(List.of(key, value), 1);
+    }
+}
