@@ -108,7 +108,8 @@ public final class ChannelConsumers implements ConsumerSession.Host {
             subscribe(known, tag, request, opened);
         } else {
             channel.await(
-                    context.vhost().openQueue(name, context.owner()), queue -> subscribe(queue, tag, request, opened));
+                    context.vhost().openQueue(name, context.owner()),
+                    queue -> channel.whenChecked(() -> subscribe(queue, tag, request, opened)));
         }
     }
 

@@ -37,10 +37,15 @@ public interface ChannelContext {
     /** False once the channel is closing or closed. */
     boolean isOpen();
 
-    /** Runs a command that begins with checks of rights. While a backend is asked, the channel is suspended. */
+    /**
+     * Runs a command that begins with checks of rights. While a backend is asked, the channel is suspended. Once
+     * the channel has ended, nothing runs.
+     */
     default void whenChecked(Runnable command) {
         try {
-            command.run();
+            if (isOpen()) {
+                command.run();
+            }
         } catch (AnswerPendingException pending) {
             repeatAfter(pending, command);
         }
@@ -48,11 +53,7 @@ public interface ChannelContext {
 
     /** Runs a command again when the backend has answered. */
     default void repeatAfter(AnswerPendingException pending, Runnable command) {
-        await(pending.answered(), nothing -> {
-            if (isOpen()) {
-                whenChecked(command);
-            }
-        });
+        await(pending.answered(), nothing -> whenChecked(command));
     }
 
     /** Suspends the channel until the stage completes, then continues the command. A failure closes the channel. */

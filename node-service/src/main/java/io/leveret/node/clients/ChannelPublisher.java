@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -126,20 +127,47 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
     }
 
     public void publish(Content content) {
+        Routed routed = admitIfKnown(content);
+        if (routed == null) {
+            admitLater(content, found -> take(content, found));
+        } else {
+            take(content, routed);
+        }
+    }
 
-        Routed routed;
+    /** The first half of {@link #publish}: checks and routes a message. {@link #take} may follow. */
+    public void admit(Content content, Consumer<Routed> then) {
+        channel.whenChecked(() -> {
+            planBatchEnd();
+            Routed routed = admitIfKnown(content);
+            if (routed == null) {
+                admitLater(content, then);
+            } else {
+                then.accept(routed);
+            }
+        });
+    }
+
+    /** Null if this node does not know the exchange. */
+    private @Nullable Routed admitIfKnown(Content content) {
         try {
-            routed = admit(content);
+            return admit(content);
         } catch (BrokerException e) {
             if (e.kind() != BrokerException.Kind.NOT_FOUND) {
                 throw e;
             }
-            // Another node may have declared the exchange just now: this node catches up, then routes again.
-            channel.await(
-                    context.vhost().upToDate(), nothing -> channel.whenChecked(() -> take(content, admit(content))));
-            return;
+            return null;
         }
-        take(content, routed);
+    }
+
+    /** Another node may have declared the exchange just now: this node catches up, then routes again. */
+    private void admitLater(Content content, Consumer<Routed> then) {
+        channel.await(
+                context.vhost().upToDate(),
+                nothing -> channel.whenChecked(() -> {
+                    planBatchEnd();
+                    then.accept(admit(content));
+                }));
     }
 
     private Routed admit(Content content) {
@@ -167,7 +195,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.Numbering 
         return asked.thenCompose(stage -> stage);
     }
 
-    private void take(Content content, Routed routed) {
+    /** The second half of {@link #publish}. */
+    public void take(Content content, Routed routed) {
         Routed addressed = content.isPlain() ? routed : routed.with(replies.withAddress(routed.message()));
         if (transaction != null) {
             transaction.publish(content, addressed);

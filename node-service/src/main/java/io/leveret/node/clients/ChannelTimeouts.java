@@ -1,9 +1,11 @@
 package io.leveret.node.clients;
 
 import io.leveret.model.QueueName;
+import io.leveret.node.broker.vhost.BrokerException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consumer timeouts of one channel. Each queue may have its own; when that changes, its time begins again. Used on the
@@ -22,17 +24,17 @@ public final class ChannelTimeouts {
         this.unacked = unacked;
     }
 
-    /** The time between two calls of {@link #exceededMillis}. */
+    /** The time between two calls of {@link #overdue}. */
     public static long checkNanos(long usualMillis) {
         return usualMillis == 0 ? CHECK_NANOS_MAX : Math.min(CHECK_NANOS_MAX, SettleTimeout.intervalNanos(usualMillis));
     }
 
     /**
-     * The timeout that a delivery has exceeded; 0 if all are in time.
+     * The error that closes the channel of this number; null if all deliveries are in time.
      *
      * @param usualMillis for queues without a timeout of their own; 0: no limit
      */
-    public long exceededMillis(long usualMillis) {
+    public @Nullable BrokerException overdue(int channel, long usualMillis) {
         Map<DeliverySession, Long> oldest = unacked.oldestBySource();
         timeouts.keySet().retainAll(oldest.keySet());
         long now = context.clock().nanoTime();
@@ -40,10 +42,13 @@ public final class ChannelTimeouts {
             QueueName queue = each.getKey().queue().name();
             long millis = context.vhost().consumerTimeoutMillis(queue).orElse(usualMillis);
             if (millis > 0 && timeout(each.getKey(), millis).isOverdue(now, each.getValue(), unacked.nextTag())) {
-                return millis;
+                return new BrokerException(
+                        BrokerException.Kind.PRECONDITION_FAILED,
+                        "delivery acknowledgement on channel " + channel + " timed out. Timeout value used: " + millis
+                                + " ms. This timeout value can be configured, see consumers doc guide to learn more");
             }
         }
-        return 0;
+        return null;
     }
 
     private SettleTimeout timeout(DeliverySession session, long millis) {

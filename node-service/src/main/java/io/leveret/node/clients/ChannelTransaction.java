@@ -113,7 +113,7 @@ public final class ChannelTransaction implements ChannelPublisher.HeldPublishes,
         return tooLarge("more than " + Transaction.STEPS_MAX + " publishes and acknowledgements");
     }
 
-    private static BrokerException tooLarge(String why) {
+    public static BrokerException tooLarge(String why) {
         return new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "transaction too large: " + why);
     }
 

@@ -4,6 +4,7 @@ import io.leveret.model.Networks;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ public interface ClientProtocol {
      * @param inEvents as RabbitMQ writes it there
      * @param inMetrics the label of its login attempts
      */
-    record Names(String inLogs, String inEvents, String inMetrics) {}
+    record Names(String inLogs, String inListings, String inEvents, String inMetrics) {}
 
     /** The protocol's side of one socket. Used on the socket's event loop. */
     interface Connection {
@@ -45,6 +46,9 @@ public interface ClientProtocol {
     /** Who must send a header of the PROXY protocol; null if that protocol is off. */
     @Nullable
     Networks proxies();
+
+    /** Appends the handlers of a transport above TLS. They delay the start of the connection until that is open. */
+    default void addHandlers(ChannelPipeline pipeline) {}
 
     /** Begins a connection, after its PROXY header and its TLS handshake. */
     Connection open(Channel socket, SerialExecutor executor, ClientServer server);

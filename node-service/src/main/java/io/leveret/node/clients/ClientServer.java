@@ -86,7 +86,7 @@ public final class ClientServer implements AutoCloseable {
         return clock;
     }
 
-    ServerLimits limits() {
+    public ServerLimits limits() {
         return limits;
     }
 
@@ -200,6 +200,7 @@ public final class ClientServer implements AutoCloseable {
         if (tls != null) {
             socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsGreeting());
         }
+        protocol.addHandlers(socket.pipeline());
         socket.pipeline().addLast(new SocketHandler(executor -> protocol.open(socket, executor, this), loops, faults));
     }
 

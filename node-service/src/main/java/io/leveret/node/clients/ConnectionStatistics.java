@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionStatistics(
         String name,
+        String protocol,
         String vhost,
         String user,
         String peerHost,
@@ -59,6 +60,7 @@ public record ConnectionStatistics(
         Map<String, @Nullable Object> client = agreed.clientProperties();
         return new ConnectionStatistics(
                 endpoints.name(),
+                endpoints.protocol().inListings(),
                 context == null ? "" : context.vhost().name().value(),
                 context == null ? "" : context.login().user().value(),
                 endpoints.remote().getAddress().getHostAddress(),

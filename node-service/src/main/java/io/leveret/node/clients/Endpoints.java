@@ -34,8 +34,14 @@ public record Endpoints(
         socket.attr(PROXY).set(reached);
     }
 
-    static InetSocketAddress client(Channel socket) {
+    public static InetSocketAddress client(Channel socket) {
         return socket.hasAttr(CLIENT) ? socket.attr(CLIENT).get() : (InetSocketAddress) socket.remoteAddress();
+    }
+
+    /** The user name in the client's certificate; empty when it has none. */
+    public String certificateUser(@Nullable TlsConfig config) {
+        TlsSession.Peer peer = tls == null ? null : tls.peer();
+        return peer == null || config == null ? "" : peer.user(config.loginFrom());
     }
 
     /** {@code host:port -> host:port}, the client first: the connection's name in logs and listings. */

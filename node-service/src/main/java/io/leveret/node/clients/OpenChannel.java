@@ -2,6 +2,7 @@ package io.leveret.node.clients;
 
 import io.leveret.node.broker.vhost.BrokerException;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 
 /**
  * The publisher, consumers and transactions of one channel, with its permit and its counters. A protocol without channels
@@ -16,8 +17,11 @@ public final class OpenChannel {
     private final ChannelConsumers consumers;
     private final ChannelPublisher publisher;
     private final ChannelTransaction transaction;
+    private final ChannelQueues queues;
 
-    public OpenChannel(ChannelContext channel, ConnectionContext context, ConnectionRegistry registry) {
+    /** @param isGone whether the connection has ended. Any thread */
+    public OpenChannel(
+            ChannelContext channel, ConnectionContext context, ConnectionRegistry registry, BooleanSupplier isGone) {
         this.channel = channel;
         this.context = context;
         this.registry = registry;
@@ -27,6 +31,7 @@ public final class OpenChannel {
         consumers = new ChannelConsumers(channel, context, counters);
         publisher = new ChannelPublisher(channel, context, counters, consumers.replies(), registry.nextSerial());
         transaction = new ChannelTransaction(channel, context, publisher, consumers);
+        queues = new ChannelQueues(channel, context, publisher, isGone);
         registry.channelOpened();
         context.events().channelOpened(context, channel.number());
     }
@@ -47,6 +52,10 @@ public final class OpenChannel {
 
     public ChannelPublisher publisher() {
         return publisher;
+    }
+
+    public ChannelQueues queues() {
+        return queues;
     }
 
     public ChannelTransaction transaction() {

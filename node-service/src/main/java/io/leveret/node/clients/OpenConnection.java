@@ -4,6 +4,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** An open client connection as the {@link ConnectionRegistry} sees it: what it can list, block and close. */
 public interface OpenConnection {
@@ -11,19 +12,34 @@ public interface OpenConnection {
     SerialExecutor executor();
 
     /** The name in listings. Any thread. */
-    String name();
+    default String name() {
+        return endpoints().name();
+    }
 
     /** The client's address and the node's. Any thread. */
     Endpoints endpoints();
 
+    /** Null until the client has opened a vhost. Any thread. */
+    @Nullable
+    ConnectionContext context();
+
     /** The user who logged in. Any thread. */
-    String user();
+    default String user() {
+        ConnectionContext open = context();
+        return open == null ? "" : open.login().user().value();
+    }
 
     /** The id under which the connection owns exclusive queues. Any thread. */
-    String owner();
+    default String owner() {
+        ConnectionContext open = context();
+        return open == null ? "" : open.owner();
+    }
 
     /** Whether the client has opened this vhost. Any thread. */
-    boolean isIn(VhostName vhost);
+    default boolean isIn(VhostName vhost) {
+        ConnectionContext open = context();
+        return open != null && open.vhost().name().equals(vhost);
+    }
 
     /** Whether it is the replication link of another cluster. */
     boolean isReplicating();

@@ -106,8 +106,7 @@ public final class PublishWindow {
     }
 
     /** Holds a message for a transaction. @return null, or the reason why the message cannot be held */
-    @Nullable
-    String hold(int messageBytes) {
+    public @Nullable String hold(int messageBytes) {
         if (held > 0 && held + messageBytes > HELD_BYTES_MAX) {
             return "this connection's transactions hold more than " + HELD_BYTES_MAX + " bytes";
         }
@@ -120,7 +119,7 @@ public final class PublishWindow {
     }
 
     /** A transaction no longer holds messages of this size. */
-    void release(long messageBytes) {
+    public void release(long messageBytes) {
         if (messageBytes > 0) {
             held -= messageBytes;
             transactions.release(messageBytes);

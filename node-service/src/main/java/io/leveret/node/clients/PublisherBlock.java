@@ -1,6 +1,8 @@
 package io.leveret.node.clients;
 
 import io.leveret.model.VhostName;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ public final class PublisherBlock {
     private final VhostName vhost;
     private final ReadingGate reading;
     private final Consumer<@Nullable String> toClient;
+    private @Nullable CompletableFuture<Void> end;
 
     /** @param toClient gets the reason, and null at the end */
     public PublisherBlock(ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> toClient) {
@@ -26,15 +29,24 @@ public final class PublisherBlock {
         String reason = registry.blockedBy(vhost);
         if (reason != null && !reading.isBlocked()) {
             reading.block();
+            end = new CompletableFuture<>();
             toClient.accept(reason);
         }
     }
 
+    /** Completes when the connection may publish again; null if it may now. */
+    public @Nullable CompletionStage<Void> end() {
+        return end;
+    }
+
     /** An alarm is cleared, perhaps not the last one. */
     public void cleared() {
-        if (reading.isBlocked() && registry.blockedBy(vhost) == null) {
+        CompletableFuture<Void> ended = end;
+        if (ended != null && registry.blockedBy(vhost) == null) {
+            end = null;
             toClient.accept(null);
             reading.unblock();
+            ended.complete(null);
         }
     }
 }

@@ -101,6 +101,11 @@ public final class ReadingGate {
     void unblock() {
         isBlocked = false;
         update();
+        readAgain();
+    }
+
+    /** The connection gets the bytes again that it has left in the buffer. */
+    public void readAgain() {
         socket.pipeline().fireUserEventTriggered(SocketHandler.UNBLOCKED);
     }
 

@@ -3,9 +3,13 @@ package io.leveret.node.clients;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +58,7 @@ public final class SendBuffer implements UnreadWatch.Sending {
     private int nextCapacity = BUFFER_BYTES_MIN;
     private int unflushed;
     private boolean isFlushPlanned;
+    private boolean isEnding;
     private volatile boolean isFull;
     private volatile boolean isWaiting;
     private long waitingBytes;
@@ -127,8 +132,22 @@ public final class SendBuffer implements UnreadWatch.Sending {
         socket.writeAndFlush(socket.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
     }
 
+    /** Sends everything, then the end of the stream. The socket can still be read. */
+    public void shutDownWhenSent() {
+        isEnding = true;
+        written();
+    }
+
+    private void shutDown() {
+        isEnding = false;
+        SslHandler tls = socket.pipeline().get(SslHandler.class);
+        ChannelFuture sent = tls == null ? socket.writeAndFlush(Unpooled.EMPTY_BUFFER) : tls.closeOutbound();
+        sent.addListener(done -> ((DuplexChannel) socket).shutdownOutput());
+    }
+
     /** Drops everything: the socket is closed. */
     public void discard() {
+        isEnding = false;
         unread.stop();
         dropWaiting();
         if (buffer != null) {
@@ -306,5 +325,8 @@ public final class SendBuffer implements UnreadWatch.Sending {
             executor.execute(whenWritable);
         }
         unread.flushed();
+        if (isEnding && !isWaiting) {
+            shutDown();
+        }
     }
 }

@@ -174,7 +174,7 @@ final class LocalReport {
                 connection.user(),
                 connection.state(),
                 "network",
-                "AMQP 0-9-1",
+                connection.protocol(),
                 connection.authMechanism(),
                 connection.host(),
                 connection.port(),

@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.broker.auth.AnswerPendingException;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ChannelMethod;
@@ -8,11 +7,9 @@ import io.leveret.node.amqp.wire.DeliverTemplate;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.ReplicationMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
-import io.leveret.node.broker.auth.AccessRefusedException;
-import io.leveret.node.broker.message.FieldTableException;
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.clients.ChannelCommands;
 import io.leveret.node.clients.ChannelPublisher;
 import io.leveret.node.clients.ChannelPublisher.Content;
 import io.leveret.node.clients.ChannelStatistics;
@@ -21,7 +18,6 @@ import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.clients.OpenChannel;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -31,15 +27,14 @@ import org.jspecify.annotations.Nullable;
  * One AMQP channel. Used on the connection's event loop.
  *
  * <ul>
- *   <li><em>Open</em>: commands run one after the other. A command that waits for the cluster, such as queue.declare,
- *       suspends the channel. Later commands of this channel wait in the {@link CommandBacklog}, which is bounded;
- *       other channels continue.
+ *   <li><em>Open</em>: {@link ChannelCommands} runs its commands. While one waits, such as queue.declare, other channels
+ *       continue.
  *   <li><em>Closing</em>: the server has sent channel.close after an error. It discards everything until the client
  *       answers with channel.close-ok.
  *   <li><em>Closed</em>: the channel has ended, and its number is free.
  * </ul>
  */
-final class AmqpChannel implements MethodChannel {
+final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
     /** The command that ends the channel after all others, when the client has closed its connection. */
     private static final Object LEAVE = new Object();
 
@@ -52,10 +47,8 @@ final class AmqpChannel implements MethodChannel {
     private final ChannelPublisher publisher;
 
     private final ChannelDispatch dispatch;
-    private final CommandBacklog backlog;
+    private final ChannelCommands commands;
     private State state = State.OPEN;
-    private boolean isWaiting;
-    private boolean isRunning;
     private boolean isLeaving;
     /** Class and method id of the running command, for channel.close. */
     private int currentId;
@@ -71,14 +64,14 @@ final class AmqpChannel implements MethodChannel {
         this.context = context;
         this.connection = connection;
         out = connection.frames();
-        backlog = new CommandBacklog(context.reading());
+        commands = new ChannelCommands(context, this, AmqpException.class);
         assembler = new ContentAssembler(context.limits().messageBytesMax(), connection.bodies(), this::fail);
-        parts = new OpenChannel(this, context, registry);
+        parts = new OpenChannel(this, context, registry, connection::isGone);
         publisher = parts.publisher();
         dispatch = new ChannelDispatch(
                 this,
                 connection,
-                new ChannelTopology(this, context, connection, parts),
+                new ChannelTopology(this, context, parts),
                 parts.consumers(),
                 publisher,
                 parts.transaction(),
@@ -111,7 +104,7 @@ final class AmqpChannel implements MethodChannel {
                 immediate = publish.isImmediate() ? publish : null;
                 assembler.start(publish);
             } else {
-                offer(method, 64 + (method instanceof ReplicationMethod part ? part.bytes().length : 0));
+                commands.offer(method, 64 + (method instanceof ReplicationMethod part ? part.bytes().length : 0));
             }
         } else if (method instanceof ChannelMethod.CloseOk) {
             release();
@@ -142,31 +135,8 @@ final class AmqpChannel implements MethodChannel {
 
     private void offerContent(@Nullable Content content) {
         if (content != null) {
-            offer(immediate == null ? content : immediate, content.message().memoryBytes());
-        }
-    }
-
-    private void offer(Object command, int bytes) {
-        if (isHeldUp() || !backlog.isEmpty()) {
-            backlog.add(command, bytes);
-        } else {
-            run(command);
-        }
-        drain();
-    }
-
-    /** Whether commands must wait: one is running, or the client has left too many answers unread. */
-    private boolean isHeldUp() {
-        return isWaiting || isRunning || context.out().isUnread();
-    }
-
-    private void drain() {
-        while (!isHeldUp() && state == State.OPEN) {
-            Object command = backlog.poll();
-            if (command == null) {
-                return;
-            }
-            run(command);
+            commands.offer(
+                    immediate == null ? content : immediate, content.message().memoryBytes());
         }
     }
 
@@ -174,31 +144,15 @@ final class AmqpChannel implements MethodChannel {
     void leave() {
         isLeaving = true;
         if (state == State.OPEN) {
-            offer(LEAVE, 0);
+            commands.offer(LEAVE, 0);
         } else {
             release();
         }
     }
 
-    private void run(Object command) {
-        isRunning = true;
+    @Override
+    public void run(Object command) {
         usedAtMillis = publisher.isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
-        try {
-            execute(command);
-        } catch (AnswerPendingException pending) {
-            repeatAfter(pending, () -> execute(command));
-        } catch (AmqpException
-                | AccessRefusedException
-                | BrokerException
-                | FieldTableException
-                | QueueUnavailableException e) {
-            fail(Faults.translate(e));
-        } finally {
-            isRunning = false;
-        }
-    }
-
-    private void execute(Object command) {
         if (command instanceof Content content) {
             currentId = BasicMethod.Publish.ID;
             publisher.publish(content);
@@ -220,43 +174,12 @@ final class AmqpChannel implements MethodChannel {
     @Override
     public <T extends @Nullable Object> void await(
             CompletionStage<T> stage, Consumer<T> then, Predicate<Throwable> onFailure) {
-        isWaiting = true;
-        stage.whenComplete((value, thrown) -> context.executor().run(() -> resume(value, thrown, then, onFailure)));
+        commands.await(stage, then, onFailure);
     }
 
-    private <T extends @Nullable Object> void resume(
-            T value, @Nullable Throwable thrown, Consumer<T> then, Predicate<Throwable> onFailure) {
-        isWaiting = false;
-        if (state != State.OPEN && thrown != null) {
-            return;
-        }
-        // True when the stage was complete at once: run() is the caller then, and drains the backlog.
-        boolean wasRunning = isRunning;
-        isRunning = true;
-        try {
-            if (thrown == null) {
-                then.accept(value);
-            } else {
-                goOnWithout(thrown, onFailure);
-            }
-        } catch (AmqpException
-                | AccessRefusedException
-                | BrokerException
-                | FieldTableException
-                | QueueUnavailableException e) {
-            fail(Faults.translate(e));
-        } finally {
-            isRunning = wasRunning;
-        }
-        drain();
-    }
-
-    private static void goOnWithout(Throwable thrown, Predicate<Throwable> onFailure) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (!onFailure.test(cause)) {
-            throw Faults.translate(cause);
-        }
+    @Override
+    public void failed(Throwable cause) {
+        fail(Faults.translate(cause));
     }
 
     private void fail(AmqpException fault) {
@@ -297,7 +220,7 @@ final class AmqpChannel implements MethodChannel {
         state = next;
         assembler.reset();
         parts.end();
-        backlog.clear();
+        commands.end();
     }
 
     OpenChannel parts() {
@@ -368,18 +291,15 @@ final class AmqpChannel implements MethodChannel {
 
     /** Closes the channel when a delivery has been unsettled for longer than the timeout. */
     void checkTimeout(long usualMillis) {
-        long timeoutMillis = state == State.OPEN ? parts.consumers().timeouts().exceededMillis(usualMillis) : 0;
-        if (timeoutMillis > 0) {
+        BrokerException overdue = isOpen() ? parts.consumers().timeouts().overdue(number, usualMillis) : null;
+        if (overdue != null) {
             currentId = 0; // the error was not caused by a method of the client
-            fail(AmqpException.channel(
-                    ReplyCode.PRECONDITION_FAILED,
-                    "delivery acknowledgement on channel " + number + " timed out. Timeout value used: " + timeoutMillis
-                            + " ms. This timeout value can be configured, see consumers doc guide to learn more"));
+            failed(overdue);
         }
     }
 
     void writable() {
-        drain();
+        commands.drain();
         parts.consumers().writable();
     }
 

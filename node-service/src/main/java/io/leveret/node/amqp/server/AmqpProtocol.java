@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** AMQP 0-9-1 for clients, and for the replication links of other clusters. */
 public record AmqpProtocol(AmqpServerConfig config, ReplicationRequests replication) implements ClientProtocol {
-    private static final Names NAMES = new Names("AMQP", "{0,9,1}", LoginAttempts.AMQP);
+    private static final Names NAMES = new Names("AMQP", "AMQP 0-9-1", "{0,9,1}", LoginAttempts.AMQP);
 
     @Override
     public Names names() {

@@ -8,14 +8,13 @@ import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.amqp.wire.ReplyCode;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.queue.QueueCounts;
-import io.leveret.node.broker.vhost.DeclaredQueue;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.clients.ChannelPublisher;
+import io.leveret.node.clients.ChannelQueues;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.DirectReplies;
 import io.leveret.node.clients.OpenChannel;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Declares, binds and deletes exchanges and queues for a channel. Checks permissions and answers the client; {@link
@@ -24,12 +23,12 @@ import java.util.concurrent.CompletionStage;
 final class ChannelTopology {
     private final MethodChannel channel;
     private final ConnectionContext context;
-    private final AmqpConnection connection;
+    private final ChannelQueues queues;
     private final ChannelPublisher publisher;
     private final DirectReplies replies;
 
-    ChannelTopology(MethodChannel channel, ConnectionContext context, AmqpConnection connection, OpenChannel parts) {
-        this.connection = connection;
+    ChannelTopology(MethodChannel channel, ConnectionContext context, OpenChannel parts) {
+        this.queues = parts.queues();
         this.channel = channel;
         this.context = context;
         this.publisher = parts.publisher();
@@ -96,34 +95,14 @@ final class ChannelTopology {
             return;
         }
         String chosen = name.isEmpty() ? context.vhost().generateName("amq.gen") : name;
-        channel.whenChecked(() -> createQueue(method, chosen, name.isEmpty())); // a backend is asked for this name
-    }
-
-    private void createQueue(QueueMethod.Declare method, String chosen, boolean isServerNamed) {
-        AccessRefusedException ifNew = context.rights().declareQueue(context.queue(chosen), method.arguments());
         QueueDeclaration declaration = new QueueDeclaration(
                 chosen,
-                isServerNamed,
+                name.isEmpty(),
                 method.isDurable(),
                 method.isExclusive(),
                 method.isAutoDelete(),
                 method.arguments());
-        CompletionStage<DeclaredQueue> declared =
-                publisher.afterPublishes(() -> context.vhost().declareQueue(declaration, context.owner(), ifNew));
-        if (method.isExclusive()) {
-            declared.whenComplete((queue, fault) -> context.executor().run(this::forgetIfGone));
-        }
-        channel.await(declared, queue -> declared(method, queue.name().value(), queue.counts()));
-    }
-
-    /**
-     * Deletes the exclusive queues again if the connection ended during the declare: the first deletion may have come
-     * too early.
-     */
-    private void forgetIfGone() {
-        if (connection.isGone()) {
-            context.vhost().closeOwner(context.owner());
-        }
+        queues.declare(declaration, queue -> declared(method, queue.name().value(), queue.counts()));
     }
 
     /**
@@ -149,10 +128,8 @@ final class ChannelTopology {
         String queue = channel.resolveQueue(method.queue());
         String exchange = withoutLineEnds(method.exchange());
         String key = bindingKey(method.queue(), queue, method.routingKey());
-        context.rights().bind(context.queue(queue), context.exchange(exchange), key);
-        channel.await(
-                context.vhost().bindQueue(queue, exchange, key, method.arguments(), context.owner()),
-                nothing -> answer(method.isNoWait(), new QueueMethod.BindOk()));
+        queues.bind(
+                queue, exchange, key, method.arguments(), () -> answer(method.isNoWait(), new QueueMethod.BindOk()));
     }
 
     void unbindQueue(QueueMethod.Unbind method) {
@@ -180,10 +157,10 @@ final class ChannelTopology {
 
     void deleteQueue(QueueMethod.Delete method) {
         String queue = channel.resolveQueue(method.queue());
-        context.rights().deleteQueue(context.queue(queue));
-        channel.await(
-                publisher.afterPublishes(() ->
-                        context.vhost().deleteQueue(queue, method.isIfUnused(), method.isIfEmpty(), context.owner())),
+        queues.delete(
+                queue,
+                method.isIfUnused(),
+                method.isIfEmpty(),
                 count -> answer(method.isNoWait(), new QueueMethod.DeleteOk(limited(count))));
     }
 

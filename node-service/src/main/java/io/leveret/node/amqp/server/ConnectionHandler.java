@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.model.VhostName;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -500,23 +499,8 @@ final class ConnectionHandler
     }
 
     @Override
-    public String name() {
-        return endpoints.name();
-    }
-
-    @Override
-    public String user() {
-        return context == null ? "" : context.login().user().value();
-    }
-
-    @Override
-    public String owner() {
-        return context == null ? "" : context.owner();
-    }
-
-    @Override
-    public boolean isIn(VhostName vhost) {
-        return context != null && context.vhost().name().equals(vhost);
+    public @Nullable ConnectionContext context() {
+        return context;
     }
 
     @Override

@@ -2,39 +2,23 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.ReplyCode;
-import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.message.FieldTableException;
-import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
-import java.util.concurrent.CompletionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.leveret.node.clients.Refusals;
 
 /** Translates the exceptions of the broker into AMQP errors with a reply code and a scope. */
 final class Faults {
-    private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
-
     private Faults() {}
 
     static AmqpException translate(Throwable thrown) {
-        Throwable cause = thrown;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        String reason = String.valueOf(cause.getMessage());
+        Throwable cause = Refusals.cause(thrown);
         if (cause instanceof AmqpException e) {
             return e;
-        } else if (cause instanceof BrokerException e) {
-            return ofKind(e.kind(), reason);
-        } else if (cause instanceof AccessRefusedException) {
-            return AmqpException.channel(ReplyCode.ACCESS_REFUSED, reason);
-        } else if (cause instanceof QueueUnavailableException) {
-            return AmqpException.channel(ReplyCode.NOT_FOUND, reason);
         } else if (cause instanceof FieldTableException) {
-            return AmqpException.connection(ReplyCode.SYNTAX_ERROR, reason);
+            return AmqpException.connection(ReplyCode.SYNTAX_ERROR, String.valueOf(cause.getMessage()));
         }
-        LOG.error("unexpected error in a client operation", cause);
-        return AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error");
+        BrokerException refusal = Refusals.of(cause);
+        return ofKind(refusal.kind(), String.valueOf(refusal.getMessage()));
     }
 
     private static AmqpException ofKind(BrokerException.Kind kind, String reason) {

@@ -11,8 +11,6 @@ import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.Endpoints;
 import io.leveret.node.clients.Entrance;
-import io.leveret.node.clients.TlsConfig;
-import io.leveret.node.clients.TlsSession;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -117,13 +115,8 @@ final class Handshake implements Entrance.Visitor {
         }
     }
 
-    /** The user name in the client's certificate; empty when it has none. */
     private String certificateUser() {
-        TlsSession session = host.endpoints().tls();
-        TlsConfig tls = config.tls();
-        return session == null || session.peer() == null || tls == null
-                ? ""
-                : session.peer().user(tls.loginFrom());
+        return host.endpoints().certificateUser(config.tls());
     }
 
     private void logIn(ConnectionMethod.StartOk startOk) {
