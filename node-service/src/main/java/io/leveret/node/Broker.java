@@ -49,6 +49,7 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.setaside.SetAside;
 import io.leveret.node.tls.TlsMaterial;
+import io.leveret.node.tls.WatchedBundles;
 import io.leveret.node.upgrade.UnusedPatterns;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -187,6 +188,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     settings.amqp(identity, handshakes),
                     opened,
                     faults);
+            serveStomp(handshakes);
             hangingDisk = new HangingDisk(store, parts.alarms);
             if (!config.isSafeMode()) { // events are routed, by bindings and policies
                 store.reportOwnChanges(new DefinitionEvents(parts.events, changes)::changed);
@@ -198,6 +200,13 @@ final class Broker implements MemberCommands.OpenBroker {
                 opened.close();
             }
         }
+    }
+
+    private void serveStomp(WorkerPool handshakes) {
+        settings.stomp(
+                        handshakes,
+                        files -> open(new WatchedBundles(files, faults)).material())
+                .forEach(parts.clients::serve);
     }
 
     private RatisMetadataStore newStore() throws IOException {

@@ -15,8 +15,8 @@ import io.leveret.node.cluster.replication.QueueRestore;
 import io.leveret.node.cluster.replication.QueueTail;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.leveret.node.cluster.replication.RestorePage;
+import io.leveret.node.config.ClientListener;
 import io.leveret.node.config.NodeConfig;
-import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.definitions.DefinitionSync;
 import io.leveret.node.control.migration.MigrationFollower;
 import io.leveret.node.control.scope.ControlScope;
@@ -32,6 +32,7 @@ import io.leveret.node.runtime.MemoryWatch;
 import io.leveret.node.runtime.ResourceWatch;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.tls.CertificateExpiry;
+import io.leveret.node.tls.TlsFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the control API to the parts of a broker. */
@@ -59,6 +61,7 @@ final class BrokerControl {
                 base.version(),
                 config.data(),
                 List.of(NodeLog.location()),
+                config.stomp().plugins(),
                 (int) config.netTickTime().toSeconds(),
                 base.clock().nanoTime(),
                 parts.memory::isHigh,
@@ -97,7 +100,7 @@ final class BrokerControl {
                 parts.pairs,
                 config.shovels(),
                 config.firstStart().newVhosts(),
-                new Ports(listeners(config), parts.clients),
+                new Ports(clientListeners(config), otherListeners(config), parts.clients),
                 parts.events,
                 parts.timeline,
                 config.shown(),
@@ -109,20 +112,22 @@ final class BrokerControl {
     }
 
     private static List<ListenerCertificates> certificates(NodeConfig config) {
-        TlsSettings tls = config.tls();
-        if (tls == null) {
-            return List.of();
-        }
-        Path authorities = tls.files().authorities();
-        return tls.listeners().stream()
-                .map(each -> new ListenerCertificates(
-                        address(each),
-                        each.getPort(),
-                        tls.files().certificate().toString(),
-                        CertificateExpiry.ofChain(tls.files()),
+        List<ListenerCertificates> all = new ArrayList<>();
+        for (ClientListener each : ClientListener.allOf(config)) {
+            TlsFiles files = each.files();
+            if (files != null) {
+                Path authorities = files.authorities();
+                all.add(new ListenerCertificates(
+                        each.protocol(),
+                        address(each.address()),
+                        each.address().getPort(),
+                        files.certificate().toString(),
+                        CertificateExpiry.ofChain(files),
                         authorities == null ? "" : authorities.toString(),
-                        CertificateExpiry.ofAuthorities(tls.files())))
-                .toList();
+                        CertificateExpiry.ofAuthorities(files)));
+            }
+        }
+        return all;
     }
 
     private static String address(InetSocketAddress listener) {
@@ -131,21 +136,22 @@ final class BrokerControl {
                 : listener.getAddress().getHostAddress();
     }
 
-    private static List<ListenerView> listeners(NodeConfig config) {
+    private static List<ListenerView> clientListeners(NodeConfig config) {
+        return config.isWitness() || config.isSafeMode()
+                ? List.of()
+                : ClientListener.allOf(config).stream()
+                        .map(each -> new ListenerView(
+                                config.nodeName().value(),
+                                each.protocol(),
+                                address(each.address()),
+                                each.address().getPort()))
+                        .toList();
+    }
+
+    private static List<ListenerView> otherListeners(NodeConfig config) {
         String node = config.nodeName().value();
         String inner = config.clusterInterface();
         List<ListenerView> listeners = new ArrayList<>();
-        config.amqp()
-                .listeners()
-                .forEach(each -> listeners.add(new ListenerView(node, "amqp", address(each), each.getPort())));
-        if (config.tls() != null) {
-            config.tls()
-                    .listeners()
-                    .forEach(each -> listeners.add(new ListenerView(node, "amqp/ssl", address(each), each.getPort())));
-        }
-        if (config.isWitness() || config.isSafeMode()) {
-            listeners.clear();
-        }
         listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
         listeners.add(new ListenerView(node, "http", inner, config.self().controlPort()));
         for (MetricsEndpoint each : config.metrics()) {
@@ -158,15 +164,14 @@ final class BrokerControl {
         return List.copyOf(listeners);
     }
 
-    /** The configured ports, of which those for AMQP can be suspended. */
-    private record Ports(List<ListenerView> all, ClientServer clients) implements ControlScope.Listeners {
+    /** The configured ports, of which those for clients can be suspended. */
+    private record Ports(List<ListenerView> forClients, List<ListenerView> others, ClientServer clients)
+            implements ControlScope.Listeners {
         @Override
         public List<ListenerView> open() {
             return areSuspended()
-                    ? all.stream()
-                            .filter(each -> !each.protocol().startsWith("amqp"))
-                            .toList()
-                    : all;
+                    ? others
+                    : Stream.concat(forClients.stream(), others.stream()).toList();
         }
 
         @Override

@@ -45,6 +45,7 @@ class ArchitectureTest {
                             "amqp.client",
                             "amqp.server",
                             "clients",
+                            "stomp",
                             "cluster.peer",
                             "control.http")),
             entry("com.unboundid..", Set.of("auth.ldap")),

@@ -28,6 +28,10 @@ public record AmqpSettings(
     private static final String MECHANISMS = "LEVERET_AUTH_MECHANISMS";
     private static final String LOCATOR = "LEVERET_QUEUE_MASTER_LOCATOR";
     private static final String PROXY_PROTOCOL = "LEVERET_PROXY_PROTOCOL";
+    static final String STOMP_PROXY_PROTOCOL = "LEVERET_STOMP_PROXY_PROTOCOL";
+    static final String WEB_STOMP_PROXY_PROTOCOL = "LEVERET_WEB_STOMP_PROXY_PROTOCOL";
+    private static final List<String> PROXY_FLAGS =
+            List.of(PROXY_PROTOCOL, STOMP_PROXY_PROTOCOL, WEB_STOMP_PROXY_PROTOCOL);
     private static final String PROXIES = "LEVERET_TRUSTED_PROXIES";
     private static final Set<String> LOCATORS = Set.of("client-local", "min-masters", "random");
     private static final int HEARTBEAT_USUAL = 60;
@@ -53,16 +57,16 @@ public record AmqpSettings(
                 settings.seconds("LEVERET_HEARTBEAT", HEARTBEAT_USUAL, 0, HEARTBEAT_MAX),
                 mechanisms,
                 locator,
-                proxies(settings));
+                proxies(settings, PROXY_PROTOCOL));
     }
 
-    private static @Nullable Networks proxies(EnvironmentSettings settings) {
+    /** @param flag the variable that turns the PROXY protocol on for some ports */
+    static @Nullable Networks proxies(EnvironmentSettings settings, String flag) {
         String list = settings.given(PROXIES);
-        if (!settings.flag(PROXY_PROTOCOL)) {
-            if (list != null) {
-                throw new ConfigException(
-                        PROXIES + " has no effect without " + PROXY_PROTOCOL + "=true (proxy_protocol)");
-            }
+        if (list != null && PROXY_FLAGS.stream().noneMatch(settings::flag)) {
+            throw new ConfigException(PROXIES + " has no effect without " + PROXY_PROTOCOL + "=true (proxy_protocol)");
+        }
+        if (!settings.flag(flag)) {
             return null;
         }
         try {

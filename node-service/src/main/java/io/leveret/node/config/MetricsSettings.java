@@ -58,7 +58,7 @@ public final class MetricsSettings {
                 settings.flag(NEED) ? file(settings, "LEVERET_METRICS_TLS_CA", NEED) : null);
     }
 
-    private static Path file(EnvironmentSettings settings, String name, String neededBy) {
+    static Path file(EnvironmentSettings settings, String name, String neededBy) {
         String given = settings.given(name);
         if (given == null) {
             throw new ConfigException(neededBy + " needs a PEM file in " + name);

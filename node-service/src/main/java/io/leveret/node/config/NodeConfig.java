@@ -1,11 +1,11 @@
 package io.leveret.node.config;
 
-import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.NodeRole;
 import io.leveret.model.Values;
 import io.leveret.node.bridge.shovel.ShovelDefinition;
+import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.prometheus.MetricsEndpoint;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.ShownSettings;
@@ -46,6 +46,7 @@ public record NodeConfig(
         List<MemberAddress> members,
         DiscoverySettings discovery,
         AmqpSettings amqp,
+        StompSettings stomp,
         List<MetricsEndpoint> metrics,
         String clusterInterface,
         Duration netTickTime,
@@ -105,6 +106,7 @@ public record NodeConfig(
                 members,
                 discovery,
                 AmqpSettings.read(settings),
+                StompSettings.read(settings),
                 MetricsSettings.read(settings),
                 clusterInterface(settings, isAlone),
                 netTickTime,

@@ -75,7 +75,7 @@ public record NodeLimits(
         return limits;
     }
 
-    private static long number(EnvironmentSettings settings, String name, long fallback, long least, long most) {
+    static long number(EnvironmentSettings settings, String name, long fallback, long least, long most) {
         String value = settings.given(name);
         if (value == null || (fallback < 0 && value.equals("infinity"))) {
             return fallback;

@@ -2,7 +2,7 @@ package io.leveret.node.config;
 
 import io.leveret.model.MemberAddress;
 import io.leveret.node.amqp.server.AmqpServerConfig;
-import io.leveret.node.clients.TlsConfig;
+import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.cluster.discovery.Roster;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.membership.Member;
@@ -18,6 +18,10 @@ import io.leveret.node.cluster.raft.SecretChange;
 import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.WorkerPool;
+import io.leveret.node.stomp.StompConfig;
+import io.leveret.node.stomp.StompProtocol;
+import io.leveret.node.stomp.WebStompProtocol;
+import io.leveret.node.tls.TlsFiles;
 import io.leveret.node.tls.TlsMaterial;
 import io.leveret.node.upgrade.DataUpgrade;
 import java.io.IOException;
@@ -26,8 +30,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,16 +91,50 @@ public record PartSettings(
                 config.amqp().mechanisms(),
                 config.consumerTimeout().toMillis(),
                 config.limits().server(),
-                settings == null || tls == null
-                        ? null
-                        : new TlsConfig(
-                                settings.listeners(),
-                                tls::context,
-                                settings.clientCertificates(),
-                                settings.loginFrom(),
-                                settings.versions(),
-                                handshakes),
+                settings == null || tls == null ? null : settings.on(settings.listeners(), tls, handshakes),
                 config.amqp().proxies());
+    }
+
+    /**
+     * STOMP and Web STOMP, as far as they are enabled.
+     *
+     * @param handshakes runs TLS handshakes
+     * @param load watches the certificate of Web STOMP
+     */
+    public List<ClientProtocol> stomp(WorkerPool handshakes, Function<TlsFiles, TlsMaterial> load) {
+        StompSettings settings = config.stomp();
+        StompConfig common = new StompConfig(
+                settings.isServerHidden() ? null : "Leveret/" + version,
+                settings.defaultLogin(),
+                settings.defaultVhost(),
+                settings.topicExchange(),
+                settings.requeuesByDefault(),
+                settings.loginTimeout(),
+                config.consumerTimeout().toMillis());
+        List<ClientProtocol> protocols = new ArrayList<>();
+        StompSettings.Plain plain = settings.plain();
+        if (plain != null) {
+            TlsSettings ofNode = config.tls();
+            protocols.add(new StompProtocol(
+                    common,
+                    plain.listeners(),
+                    ofNode == null || tls == null ? null : ofNode.on(plain.tlsListeners(), tls, handshakes),
+                    plain.proxies(),
+                    plain.frameBytesMax(),
+                    plain.isImplicitConnect(),
+                    plain.isCertificateLogin()));
+        }
+        StompSettings.Web web = settings.web();
+        if (web != null) {
+            TlsSettings own = web.tls();
+            protocols.add(new WebStompProtocol(
+                    common,
+                    web.listeners(),
+                    own == null ? null : own.on(own.listeners(), load.apply(own.files()), handshakes),
+                    web.proxies(),
+                    web.sockets()));
+        }
+        return protocols;
     }
 
     /** @param data the data folder, which is not the configured one when a node has a standby */

@@ -3,14 +3,17 @@ package io.leveret.node.config;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.Values;
 import io.leveret.model.control.PlainNodeException;
+import io.leveret.node.clients.TlsConfig;
 import io.leveret.node.clients.TlsConfig.ClientCertificates;
 import io.leveret.node.clients.TlsConfig.LoginFrom;
 import io.leveret.node.tls.TlsFiles;
+import io.leveret.node.tls.TlsMaterial;
 import io.leveret.node.tls.TlsProtocols;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +89,10 @@ public record TlsSettings(
                 settings.flag(REQUIRE));
     }
 
+    static boolean hasCertificate(EnvironmentSettings settings) {
+        return settings.given(CERTIFICATE) != null || settings.given(KEYSTORE) != null;
+    }
+
     /** Java matches no certificate with a host name that has an underscore, so such nodes would never meet. */
     static void checkHosts(EnvironmentSettings settings, List<MemberAddress> members) {
         for (MemberAddress each : members) {
@@ -97,11 +104,16 @@ public record TlsSettings(
         }
     }
 
-    private static ClientCertificates clientCertificates(boolean isVerified, boolean isNeeded) {
+    static ClientCertificates clientCertificates(boolean isVerified, boolean isNeeded) {
         if (!isVerified) {
             return ClientCertificates.NOT_ASKED;
         }
         return isNeeded ? ClientCertificates.NEEDED : ClientCertificates.WANTED;
+    }
+
+    /** For listeners with these settings. */
+    TlsConfig on(List<InetSocketAddress> addresses, TlsMaterial material, Executor handshakes) {
+        return new TlsConfig(addresses, material::context, clientCertificates, loginFrom, versions, handshakes);
     }
 
     /** The versions of TLS that this variable allows. */

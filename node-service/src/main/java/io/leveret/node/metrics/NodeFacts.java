@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 /**
  * Facts about a node, and the sources of its figures.
  *
+ * @param optionalPlugins those that are enabled
  * @param isMemoryLow the memory alarm
  * @param isDiskLow the disk alarm
  * @param isDiskHanging whether the disk does not answer
@@ -20,6 +21,7 @@ public record NodeFacts(
         String version,
         Path data,
         List<String> logFiles,
+        List<String> optionalPlugins,
         int netTickSeconds,
         long startedNanos,
         BooleanSupplier isMemoryLow,

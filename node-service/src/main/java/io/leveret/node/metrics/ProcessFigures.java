@@ -85,7 +85,7 @@ public final class ProcessFigures {
                 facts.data().toString(),
                 facts.logFiles(),
                 List.of(),
-                Plugins.BUILT_IN,
+                plugins(),
                 LocalFigures.EXCHANGE_TYPES,
                 MECHANISMS,
                 applications(),
@@ -101,11 +101,15 @@ public final class ProcessFigures {
                 .sum();
     }
 
+    private List<String> plugins() {
+        return Plugins.with(facts.optionalPlugins());
+    }
+
     private List<Application> applications() {
         List<Application> all = new ArrayList<>();
         all.add(new Application("leveret", "Leveret", facts.version()));
         all.add(new Application("rabbit", "The RabbitMQ whose interfaces Leveret has", RabbitMq.VERSION));
-        Plugins.BUILT_IN.forEach(name -> all.add(new Application(name, "A part of Leveret", RabbitMq.VERSION)));
+        plugins().forEach(name -> all.add(new Application(name, "A part of Leveret", RabbitMq.VERSION)));
         return all;
     }
 

@@ -195,6 +195,7 @@ class PeersTest {
                 "1",
                 Path.of("."),
                 List.of(),
+                List.of(),
                 60,
                 0,
                 () -> true,

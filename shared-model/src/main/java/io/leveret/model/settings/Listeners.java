@@ -1,7 +1,9 @@
 package io.leveret.model.settings;
 
+import io.leveret.model.Plugins;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ final class Listeners {
     private static final String ADMIN_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
     private static final String METRICS_BIND = "LEVERET_METRICS_BIND";
     private static final String METRICS_TLS_BIND = "LEVERET_METRICS_TLS_BIND";
+    private static final String STOMP_TLS_PORT = "LEVERET_STOMP_TLS_PORT";
     private static final String HTTPS_PORT = "management.ssl.port";
     private static final String NONE = "none";
     private static final String TRUE = "true";
@@ -53,20 +56,62 @@ final class Listeners {
         }
     }
 
+    /** Before the translation. Web STOMP shares some keys of STOMP. */
+    void dropKeysOfDisabledPlugins() {
+        if (!isEnabled(Plugins.WEB_STOMP)) {
+            drop("web_stomp", Plugins.WEB_STOMP);
+            if (!isEnabled(Plugins.STOMP)) {
+                drop("stomp", Plugins.STOMP);
+            }
+        }
+    }
+
+    private boolean isEnabled(String plugin) {
+        return effective(Objects.requireNonNull(Plugins.OPTIONAL.get(plugin)), "")
+                .strip()
+                .equals(TRUE);
+    }
+
+    private void drop(String section, String plugin) {
+        settings.all().stream()
+                .filter(each -> each.key().startsWith(section + "."))
+                .forEach(each -> remarks.withoutEffect(each, "the plugin " + plugin + " is not enabled"));
+        settings.clear(section);
+    }
+
     /** After the translation of the single keys. */
     void complete() {
         if (is("listeners.tcp", NONE)) {
             variables.put("LEVERET_AMQP_PORT", NONE);
         }
+        stomp();
         amqpTls();
         adminTls();
         metrics();
         warnOfWiderMetricsPort();
     }
 
+    private void stomp() {
+        if (is("stomp.listeners.tcp", NONE)) {
+            variables.put("LEVERET_STOMP_PORT", NONE);
+        }
+        if (is("stomp.listeners.ssl", NONE)) {
+            variables.put(STOMP_TLS_PORT, NONE);
+        }
+        if (TRUE.equals(variables.get("LEVERET_WEB_STOMP_TLS_VERIFY_PEER"))) {
+            variables.putIfAbsent("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
+        }
+    }
+
     /** A node opens its port with TLS when it has a certificate. RabbitMQ needs a listener, too. */
     private void amqpTls() {
-        if (!variables.containsKey("LEVERET_TLS_PORT") || is("listeners.ssl", NONE)) {
+        boolean isClosed = !variables.containsKey("LEVERET_TLS_PORT") || is("listeners.ssl", NONE);
+        if (isClosed && variables.containsKey("LEVERET_TLS_CERTIFICATE")) {
+            variables.put("LEVERET_TLS_PORT", NONE); // the certificate may be for STOMP alone
+        }
+        if (isClosed
+                && !(isEnabled(Plugins.STOMP)
+                        && !effective(STOMP_TLS_PORT, NONE).equals(NONE))) {
             settings.all().stream()
                     .filter(each -> each.key().matches("ssl_options\\.(certfile|verify)"))
                     .forEach(each -> remarks.withoutEffect(each, "no port has TLS without listeners.ssl"));

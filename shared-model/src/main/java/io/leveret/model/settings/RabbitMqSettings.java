@@ -86,12 +86,14 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         boolean isLongName = Variables.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
         Discovery discovery = new Discovery(host, isLongName, remarks);
         Listeners listeners = new Listeners(environment, settings, variables, remarks);
+        Path file = files.plugins();
+        List<String> plugins = file == null ? List.of() : names.plugins(file);
+        listeners.dropKeysOfDisabledPlugins();
         listeners.preferServedAdminPort();
         new Translation(variables, remarks, discovery).translate(settings);
         listeners.complete();
-        Path plugins = files.plugins();
-        if (plugins != null) {
-            listeners.warnOfMetricsWithout(names.plugins(plugins), String.valueOf(plugins.getFileName()));
+        if (file != null) {
+            listeners.warnOfMetricsWithout(plugins, String.valueOf(file.getFileName()));
         }
         identify(environment, variables, discovery);
         String cookie =

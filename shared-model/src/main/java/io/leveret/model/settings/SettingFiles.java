@@ -58,7 +58,7 @@ final class SettingFiles {
     /** The file that lists the plugins; null when there is none. */
     @Nullable
     Path plugins() {
-        Path file = named("RABBITMQ_ENABLED_PLUGINS_FILE", "enabled_plugins");
+        Path file = EnabledPlugins.file(environment);
         return file != null && Files.isRegularFile(file) ? file : null;
     }
 

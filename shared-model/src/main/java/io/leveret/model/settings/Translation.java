@@ -120,7 +120,10 @@ final class Translation {
                 case "distribution.listener.interface" -> clusterInterface(setting, variable);
                 case "queue_leader_locator" ->
                     variables.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
-                case "ssl_options.verify", "management.ssl.verify", "management.listener.ssl_opts.verify" ->
+                case "ssl_options.verify",
+                        "web_stomp.ssl.verify",
+                        "management.ssl.verify",
+                        "management.listener.ssl_opts.verify" ->
                     variables.put(variable, String.valueOf(value.equals("verify_peer")));
 
                 case "max_message_size" -> messageSize(setting, value, variable);

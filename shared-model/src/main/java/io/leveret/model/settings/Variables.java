@@ -2,7 +2,6 @@ package io.leveret.model.settings;
 
 import io.leveret.model.Causes;
 import io.leveret.model.Plugins;
-import io.leveret.model.settings.ErlangTermReader.NotATermException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +115,8 @@ final class Variables {
             }
             case "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "RABBITMQ_SERVER_START_ARGS" ->
                 ErlangArguments.read(new Setting(name, name, value), settings, variables, remarks);
-            case "RABBITMQ_PLUGINS" -> List.of(value.split("[,;\\s]+")).forEach(each -> plugin(name, each));
+            case "RABBITMQ_PLUGINS", "RABBITMQ_ENABLED_PLUGINS" ->
+                List.of(value.split("[,;\\s]+")).forEach(each -> plugin(name, each));
             default -> {
                 // These are read where they are needed.
             }
@@ -173,25 +173,17 @@ final class Variables {
         }
     }
 
-    /** The plugins in a file such as {@code [rabbitmq_management,rabbitmq_shovel].} */
+    /** The plugins in the file {@code enabled_plugins}. */
     List<String> plugins(Path file) {
-        String name = String.valueOf(file.getFileName());
-        String text = SettingsText.read(file, remarks);
-        try {
-            if (!text.isBlank() && ErlangTermReader.read(text) instanceof ErlangTerm.Sequence list) {
-                List<String> plugins =
-                        list.elements().stream().map(ErlangTerm::word).toList();
-                plugins.forEach(each -> plugin(name, each));
-                return plugins;
-            }
-        } catch (NotATermException e) {
-            remarks.faults().add(name + ":" + e.line() + " " + e.getMessage());
-        }
-        return List.of();
+        List<String> plugins = EnabledPlugins.read(file, remarks);
+        plugins.forEach(each -> plugin(String.valueOf(file.getFileName()), each));
+        return plugins;
     }
 
     private void plugin(String place, String name) {
-        if (!name.isEmpty() && !Plugins.BUILT_IN.contains(name) && !DISCOVERY_PLUGINS.contains(name)) {
+        if (Plugins.OPTIONAL.containsKey(name)) {
+            Plugins.optionalAmong(List.of(name)).forEach(each -> variables.put(Plugins.OPTIONAL.get(each), "true"));
+        } else if (!name.isEmpty() && !Plugins.BUILT_IN.contains(name) && !DISCOVERY_PLUGINS.contains(name)) {
             remarks.missing(new Setting(place, place, name), "Leveret does not have the plugin " + name);
         }
     }

@@ -2,7 +2,7 @@ package io.leveret.model.view;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** An open port. {@code protocol} is {@code amqp}, {@code amqp/ssl}, {@code clustering} or {@code http}. */
+/** An open port. {@code protocol} is as in RabbitMQ, such as {@code amqp/ssl}, {@code stomp} or {@code clustering}. */
 public record ListenerView(
         String node,
         String protocol,

@@ -71,6 +71,7 @@ class SchemaKeysTest {
 
     private RabbitMqSettings read(String line) throws IOException {
         Files.writeString(folder.resolve("rabbitmq.conf"), BASE + line);
+        Files.writeString(folder.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_web_stomp].");
         return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "mq1");
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.node.bridge.migration;
 
+import io.leveret.model.Plugins;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.view.MigrationFinding;
 import java.util.ArrayList;
@@ -64,13 +65,21 @@ public final class MigrationReview {
     public List<MigrationFinding> findings(JsonNode listeners) {
         for (JsonNode each : listeners) {
             String protocol = each.path("protocol").asString("");
-            if (!KNOWN_LISTENERS.contains(protocol)) {
+            if (protocol.contains("stomp")) {
+                String plugin = protocol.contains("web") ? Plugins.WEB_STOMP : Plugins.STOMP;
+                add(
+                        "listeners",
+                        each,
+                        protocol,
+                        MigrationFinding.DIFFERENT,
+                        "opens here only on nodes that have " + plugin + " enabled");
+            } else if (!KNOWN_LISTENERS.contains(protocol)) {
                 add(
                         "listeners",
                         each,
                         protocol,
                         MigrationFinding.IMPOSSIBLE,
-                        "its clients cannot move, because Leveret speaks AMQP 0-9-1 only");
+                        "its clients cannot move, because Leveret speaks AMQP 0-9-1 and STOMP only");
             }
         }
         all("users", this::user);

@@ -32,6 +32,15 @@ import java.util.stream.Stream;
 public final class HealthResource {
     private static final Map<String, Double> DAYS =
             Map.of("days", 1.0, "weeks", 7.0, "months", 365 / 12.0, "years", 365.0);
+    /** Other names that RabbitMQ takes for its listeners. */
+    private static final Map<String, String> PROTOCOL_ALIASES = Map.of(
+            "stomps", "stomp/ssl",
+            "stomp/tls", "stomp/ssl",
+            "web-stomp", "http/web-stomp",
+            "web_stomp", "http/web-stomp",
+            "web-stomp/ssl", "https/web-stomp",
+            "web-stomp/tls", "https/web-stomp");
+
     private static final DateTimeFormatter TIMES =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
@@ -142,7 +151,7 @@ public final class HealthResource {
                 "node",
                 localName(),
                 "protocol",
-                "amqp/ssl",
+                listener.protocol(),
                 "interface",
                 listener.address(),
                 "port",
@@ -176,7 +185,7 @@ public final class HealthResource {
 
     private Answer protocol(ControlRequest request) {
         String asked = request.part("protocol");
-        String protocol = asked.startsWith("amqp0") || asked.equals("amqp091") ? "amqp" : asked;
+        String protocol = asked.startsWith("amqp0") ? "amqp" : PROTOCOL_ALIASES.getOrDefault(asked, asked);
         List<String> protocols = resources.scope().listeners().open().stream()
                 .map(ListenerView::protocol)
                 .toList();

@@ -4,13 +4,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The current certificates of the listener with TLS.
+ * The current certificates of a listener with TLS.
  *
  * @param file the file with the certificate chain, or the key store
  * @param expire the expiry time of each certificate in the chain, the node's own first
  * @param authoritiesFile empty when clients need no certificate
  */
 public record ListenerCertificates(
+        String protocol,
         String address,
         int port,
         String file,

@@ -1,11 +1,13 @@
 package io.leveret.node.amqp.server;
 
 import io.leveret.model.Networks;
+import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.clients.ServerLimits;
 import io.leveret.node.clients.TlsConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 
 /** An AMQP listener on loopback with RabbitMQ's defaults, of which a test changes some. */
 public final class ListenerSettings {
@@ -14,6 +16,7 @@ public final class ListenerSettings {
     private ServerLimits limits = ServerLimits.usual(Long.MAX_VALUE);
     private TlsConfig tls;
     private Networks proxies;
+    ChainSettings auth = ChainSettings.internal(Set.of("guest"));
 
     public ListenerSettings withSettleTimeout(long millis) {
         settleTimeoutMillis = millis;
@@ -33,6 +36,11 @@ public final class ListenerSettings {
 
     ListenerSettings withProxies(Networks trusted) {
         proxies = trusted;
+        return this;
+    }
+
+    public ListenerSettings withAuth(ChainSettings chain) {
+        auth = chain;
         return this;
     }
 

@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -18,6 +17,7 @@ import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.BrokerServices;
+import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapShare;
@@ -28,7 +28,6 @@ import io.leveret.node.runtime.SystemClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -39,20 +38,20 @@ import java.util.function.UnaryOperator;
  * A node with real sockets, event loops, routing and queue leaders, but without a disk or a cluster. The users are
  * guest, ro, imp and cf.
  */
-final class MemoryBroker implements AutoCloseable {
-    final InMemoryDefinitions definitions = new InMemoryDefinitions();
-    final Map<QueueName, MemoryQueue> queues = new ConcurrentHashMap<>();
+public final class MemoryBroker implements AutoCloseable {
+    public final InMemoryDefinitions definitions = new InMemoryDefinitions();
+    public final Map<QueueName, MemoryQueue> queues = new ConcurrentHashMap<>();
     final RecordedFaults faults = new RecordedFaults();
-    final MessagePool memory = new MessagePool(HeapShare.MESSAGES::bytes);
+    public final MessagePool memory = new MessagePool(HeapShare.MESSAGES::bytes);
     /** While true, the disk cannot keep up with the publishers. */
     volatile boolean isCongested;
     /** Each is thrown once, when a connection asks whether the disk keeps up: after a publish. */
     final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
     final Authenticator authenticator;
-    final ClientServer server;
-    final int port;
-    final ExecutorService hashing = Executors.newSingleThreadExecutor();
+    public final ClientServer server;
+    public final int port;
+    public final ExecutorService hashing = Executors.newSingleThreadExecutor();
     private final EventLoops loops;
 
     MemoryBroker(int loopCount, int port) {
@@ -63,29 +62,25 @@ final class MemoryBroker implements AutoCloseable {
         this(loopCount, port, config -> config.withSettleTimeout(settleTimeoutMillis));
     }
 
-    MemoryBroker(int loopCount, int port, UnaryOperator<ListenerSettings> settings) {
+    /** @param others the protocols beside AMQP */
+    public MemoryBroker(int loopCount, int port, UnaryOperator<ListenerSettings> settings, ClientProtocol... others) {
         loops = new EventLoops(loopCount, faults);
         definitions.addListener((delta, image) -> apply(delta));
         define();
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(
                 definitions, queues::get, loops.next(), new SecureRandomness(), TestPublishing.alone()));
         Permissions permissions = new Permissions(definitions);
-        authenticator = new Authenticator(
-                permissions, hashing, ChainSettings.internal(Set.of("guest")), new SystemClock(), loops.next());
-        AmqpServerConfig amqp = settings.apply(new ListenerSettings()).on(port, "golden", "rabbit1@localhost/1");
+        ListenerSettings chosen = settings.apply(new ListenerSettings());
+        authenticator = new Authenticator(permissions, hashing, chosen.auth, new SystemClock(), loops.next());
+        AmqpServerConfig amqp = chosen.on(port, "golden", "rabbit1@localhost/1");
         server = new ClientServer(
                 amqp.limits(),
                 amqp.ownerPrefix(),
-                new BrokerServices(
-                        vhosts,
-                        authenticator,
-                        permissions,
-                        UsageElsewhere.NOWHERE,
-                        memory,
-                        this::askDisk),
+                new BrokerServices(vhosts, authenticator, permissions, UsageElsewhere.NOWHERE, memory, this::askDisk),
                 loops,
                 new SystemClock(),
                 faults);
+        List.of(others).forEach(server::serve);
         server.serve(new AmqpProtocol(amqp, null));
         this.port = server.start();
     }
@@ -139,7 +134,7 @@ final class MemoryBroker implements AutoCloseable {
         delta.queuesDeleted().forEach(queue -> queues.remove(queue.name()).delete());
     }
 
-    MemoryQueue queue(String name) {
+    public MemoryQueue queue(String name) {
         return queues.get(QueueName.of("/", name));
     }
 

@@ -36,14 +36,14 @@ import java.util.function.Supplier;
  * A queue on one node without a disk: a real leader whose log only counts. It answers publishes at once, unless the
  * test holds the answers back.
  */
-final class MemoryQueue implements QueueHandle {
+public final class MemoryQueue implements QueueHandle {
     private final QueueName name;
     private final SerialExecutor executor;
     private final QueueState state = new QueueState();
     private final QueueLeader leader;
     private long index;
     /** While true, publishes are accepted but not answered, as if a mirror did not answer. */
-    volatile boolean isStuck;
+    public volatile boolean isStuck;
 
     /** Whether the last subscriber could take deliveries before it was told that it is open. */
     volatile boolean wasWritableWhileOpening;
@@ -127,7 +127,7 @@ final class MemoryQueue implements QueueHandle {
     }
 
     /** Sends the answers that were held back. */
-    void unstick() {
+    public void unstick() {
         isStuck = false;
         executor.run(() -> {
             stuckAnswers.forEach(Runnable::run);

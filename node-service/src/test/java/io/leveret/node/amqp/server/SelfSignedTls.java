@@ -26,7 +26,7 @@ public final class SelfSignedTls {
                 null);
     }
 
-    SSLContext context() {
+    public SSLContext context() {
         return context;
     }
 

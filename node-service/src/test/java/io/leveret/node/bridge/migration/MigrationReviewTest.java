@@ -60,7 +60,7 @@ class MigrationReviewTest {
                          'parameters':[{'component':'shovel','vhost':'/','name':'s'}],
                          'exchanges':[{'vhost':'/','name':'later','type':'x-unknown'}]}""", "[]", "[{'protocol':'amqp'},{'protocol':'mqtt'}]"))
                 .containsExactly(
-                        "listeners mqtt: not possible, its clients cannot move, because Leveret speaks AMQP 0-9-1 only",
+                        "listeners mqtt: not possible, its clients cannot move, because Leveret speaks AMQP 0-9-1 and STOMP only",
                         "users guest: different, replaces the user of this name here, with its password and tags",
                         "users shop: same",
                         "parameters s: different, is added when the migration is finished, so that it does not work twice",

@@ -1,0 +1,171 @@
+package io.leveret.node.config;
+
+import io.leveret.model.Networks;
+import io.leveret.model.Plugins;
+import io.leveret.model.ShortString;
+import io.leveret.model.Values;
+import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.clients.TlsConfig;
+import io.leveret.node.stomp.Framing;
+import io.leveret.node.stomp.StompConfig;
+import io.leveret.node.stomp.WebSocketConfig;
+import io.leveret.node.tls.TlsFiles;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of STOMP and Web STOMP. A plugin that is off has no listeners.
+ *
+ * @param plugins the enabled ones, by RabbitMQ's names
+ */
+public record StompSettings(
+        List<String> plugins,
+        StompConfig.@Nullable Passcode defaultLogin,
+        String defaultVhost,
+        String topicExchange,
+        boolean requeuesByDefault,
+        boolean isServerHidden,
+        Duration loginTimeout,
+        @Nullable Plain plain,
+        @Nullable Web web) {
+
+    private static final String TLS_PORT = "LEVERET_STOMP_TLS_PORT";
+    private static final String WEB_TLS_PORT = "LEVERET_WEB_STOMP_TLS_PORT";
+    private static final String WEB_VERIFY = "LEVERET_WEB_STOMP_TLS_VERIFY_PEER";
+    private static final String PATH = "LEVERET_WEB_STOMP_PATH";
+    private static final String FRAME = "LEVERET_WEB_STOMP_FRAME";
+    private static final String ORIGINS = "LEVERET_WEB_STOMP_ORIGINS";
+    private static final String NONE = "none";
+    private static final int FRAME_BYTES = 4 << 20;
+
+    /** STOMP over TCP, and over TLS with the node's certificate. */
+    public record Plain(
+            List<InetSocketAddress> listeners,
+            List<InetSocketAddress> tlsListeners,
+            @Nullable Networks proxies,
+            int frameBytesMax,
+            boolean isImplicitConnect,
+            boolean isCertificateLogin) {}
+
+    /** @param tls browsers need a certificate of a public CA, so this listener has its own */
+    public record Web(
+            List<InetSocketAddress> listeners,
+            @Nullable TlsSettings tls,
+            @Nullable Networks proxies,
+            WebSocketConfig sockets) {}
+
+    /** @throws ConfigException when a setting is wrong */
+    static StompSettings read(EnvironmentSettings settings) {
+        Plain plain = settings.flag("LEVERET_STOMP") ? plain(settings) : null;
+        Web web = settings.flag("LEVERET_WEB_STOMP") ? web(settings) : null;
+        String user = settings.text("LEVERET_STOMP_DEFAULT_USER", "guest");
+        String exchange = settings.text("LEVERET_STOMP_TOPIC_EXCHANGE", "amq.topic");
+        if (!ShortString.fits(exchange)) {
+            throw new ConfigException("LEVERET_STOMP_TOPIC_EXCHANGE: the name is longer than 255 bytes");
+        }
+        return new StompSettings(
+                Plugins.optionalIn(settings.environment()),
+                user.equals(NONE)
+                        ? null
+                        : new StompConfig.Passcode(user, settings.text("LEVERET_STOMP_DEFAULT_PASS", "guest")),
+                settings.text("LEVERET_STOMP_DEFAULT_VHOST", "/"),
+                exchange,
+                settings.given("LEVERET_STOMP_NACK_REQUEUE") == null || settings.flag("LEVERET_STOMP_NACK_REQUEUE"),
+                settings.flag("LEVERET_STOMP_HIDE_SERVER_INFO"),
+                settings.seconds("LEVERET_STOMP_LOGIN_TIMEOUT_SECONDS", 10),
+                plain,
+                web);
+    }
+
+    private static Plain plain(EnvironmentSettings settings) {
+        List<InetSocketAddress> withTls =
+                settings.given(TLS_PORT) == null ? List.of() : settings.listeners(TLS_PORT, 0);
+        if (!withTls.isEmpty() && !TlsSettings.hasCertificate(settings)) {
+            throw new ConfigException(
+                    TLS_PORT + " needs the node's certificate: set LEVERET_TLS_CERTIFICATE (ssl_options.certfile)");
+        }
+        return new Plain(
+                settings.listeners("LEVERET_STOMP_PORT", 61_613),
+                withTls,
+                AmqpSettings.proxies(settings, AmqpSettings.STOMP_PROXY_PROTOCOL),
+                frameBytesMax(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", FRAME_BYTES),
+                settings.flag("LEVERET_STOMP_IMPLICIT_CONNECT"),
+                settings.flag("LEVERET_STOMP_CERT_LOGIN"));
+    }
+
+    /** No message is larger than the most, so a higher limit means the same. */
+    private static int frameBytesMax(EnvironmentSettings settings, String name, int fallback) {
+        return (int) Math.min(
+                ServerLimits.MESSAGE_BYTES_MOST, NodeLimits.number(settings, name, fallback, 1, Long.MAX_VALUE));
+    }
+
+    private static Web web(EnvironmentSettings settings) {
+        String path = settings.text(PATH, "/ws");
+        if (!path.matches("/[\\w./~-]*")) {
+            throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /ws"));
+        }
+        String frame = settings.text(FRAME, "text");
+        if (!frame.equals("text") && !frame.equals("binary")) {
+            throw new ConfigException(FRAME + ": " + Values.invalid("value", frame, "text or binary"));
+        }
+        int usualBytes = frameBytesMax(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", FRAME_BYTES);
+        return new Web(
+                webListener(settings, "LEVERET_WEB_STOMP_PORT", "15674", "LEVERET_WEB_STOMP_BIND"),
+                webTls(settings),
+                AmqpSettings.proxies(settings, AmqpSettings.WEB_STOMP_PROXY_PROTOCOL),
+                new WebSocketConfig(
+                        path,
+                        frame.equals("text") ? Framing.TEXT : Framing.BINARY,
+                        frameBytesMax(settings, "LEVERET_WEB_STOMP_MAX_FRAME_SIZE", usualBytes),
+                        origins(settings),
+                        settings.flag("LEVERET_WEB_STOMP_HTTP_AUTH")));
+    }
+
+    private static List<InetSocketAddress> webListener(
+            EnvironmentSettings settings, String name, String fallback, String bind) {
+        String port = settings.text(name, fallback);
+        return port.equals(NONE)
+                ? List.of()
+                : List.of(new InetSocketAddress(
+                        settings.ownAddress(bind, settings.text("LEVERET_BIND", "0.0.0.0")),
+                        EnvironmentSettings.port(name, port)));
+    }
+
+    private static Set<String> origins(EnvironmentSettings settings) {
+        Set<String> origins = new HashSet<>();
+        for (String each : settings.text(ORIGINS, "").split("[,\\s]+", -1)) {
+            if (each.matches("[A-Za-z][\\w+.-]*://[^/*]+")) {
+                origins.add(each.toLowerCase(Locale.ROOT));
+            } else if (!each.isEmpty()) {
+                throw new ConfigException(
+                        ORIGINS + ": " + Values.invalid("origin", each, "one such as https://app.example.com"));
+            }
+        }
+        return Set.copyOf(origins);
+    }
+
+    private static @Nullable TlsSettings webTls(EnvironmentSettings settings) {
+        List<InetSocketAddress> listeners = webListener(settings, WEB_TLS_PORT, NONE, "LEVERET_WEB_STOMP_TLS_BIND");
+        if (listeners.isEmpty()) {
+            return null;
+        }
+        boolean isVerified = settings.flag(WEB_VERIFY);
+        return new TlsSettings(
+                listeners,
+                new TlsFiles(
+                        MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_CERTIFICATE", WEB_TLS_PORT),
+                        MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_KEY", WEB_TLS_PORT),
+                        settings.given("LEVERET_WEB_STOMP_TLS_PASSWORD"),
+                        isVerified ? MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_CA", WEB_VERIFY) : null),
+                TlsSettings.clientCertificates(isVerified, settings.flag("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT")),
+                TlsConfig.LoginFrom.DISTINGUISHED_NAME,
+                TlsSettings.versions(settings, "LEVERET_WEB_STOMP_TLS_VERSIONS"),
+                false,
+                false);
+    }
+}

@@ -1,0 +1,126 @@
+package io.leveret.node.stomp;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The header {@code destination}. Pure.
+ *
+ * @param exchange where a SEND goes, and what a subscription's own queue is bound to
+ * @param key the routing key, or the name of the queue
+ */
+record Destination(Kind kind, String exchange, String key) {
+
+    static final String TEMP_PREFIX = "/temp-queue/";
+
+    private static final String REPLY_PREFIX = "/reply-queue/";
+    private static final List<String> PREFIXES = List.of("/exchange", "/topic", "/queue", "/amq/queue", REPLY_PREFIX);
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    enum Kind {
+        /** {@code /queue/Q}, which its first use declares. */
+        QUEUE,
+        /** {@code /amq/queue/Q} and {@code /reply-queue/Q}, which are never declared. */
+        EXISTING_QUEUE,
+        TOPIC,
+        EXCHANGE
+    }
+
+    /** The destination of a SEND or a SUBSCRIBE. */
+    static Destination of(Frame frame, String topicExchange) {
+        String text = frame.header(Frame.DESTINATION);
+        if (text == null) {
+            throw StompException.ofFrame(
+                    "Missing destination", '"' + frame.command() + "\" must include a 'destination' header");
+        } else if (text.startsWith(TEMP_PREFIX)) {
+            throw invalid("'" + text + "' is not a valid destination for '" + frame.command() + "'");
+        }
+        return parse(text, topicExchange);
+    }
+
+    static Destination parse(String text, String topicExchange) {
+        if (text.isEmpty()) {
+            throw invalid("Destination cannot be blank");
+        } else if (text.indexOf('/') < 0) {
+            return new Destination(Kind.QUEUE, "", unescape(text));
+        } else if (isUnder(text, "/queue")) {
+            return new Destination(Kind.QUEUE, "", name(text, "/queue", "queue"));
+        } else if (isUnder(text, "/topic")) {
+            return new Destination(Kind.TOPIC, topicExchange, name(text, "/topic", "topic"));
+        } else if (isUnder(text, "/amq/queue")) {
+            return new Destination(Kind.EXISTING_QUEUE, "", name(text, "/amq/queue", "amqqueue"));
+        } else if (isUnder(text, "/exchange")) {
+            return ofExchange(text.substring("/exchange".length()));
+        } else if (text.startsWith(REPLY_PREFIX) && text.length() > REPLY_PREFIX.length()) {
+            return new Destination(Kind.EXISTING_QUEUE, "", unescape(text.substring(REPLY_PREFIX.length())));
+        }
+        throw StompException.ofFrame(
+                "Unknown destination",
+                "'" + text + "' is not a valid destination.\nValid destination types are: /temp-queue, "
+                        + String.join(", ", PREFIXES) + ".");
+    }
+
+    private static boolean isUnder(String text, String prefix) {
+        return text.startsWith(prefix) && (text.length() == prefix.length() || text.charAt(prefix.length()) == '/');
+    }
+
+    private static String name(String text, String prefix, String type) {
+        int start = prefix.length() + 1;
+        if (text.length() <= start || text.indexOf('/', start) >= 0) {
+            throw invalid("'" + text.substring(prefix.length()) + "' is not a valid " + type + " destination");
+        }
+        return unescape(text.substring(start));
+    }
+
+    private static Destination ofExchange(String rest) {
+        String[] parts = rest.split("/", -1);
+        if (parts.length < 2 || parts.length > 3 || parts[1].isEmpty()) {
+            throw invalid("'" + rest + "' is not a valid exchange destination");
+        }
+        return new Destination(Kind.EXCHANGE, unescape(parts[1]), parts.length == 2 ? "" : unescape(parts[2]));
+    }
+
+    private static String unescape(String name) {
+        if (name.indexOf('\n') >= 0 || name.indexOf('\r') >= 0) {
+            throw invalid("A destination cannot have line breaks");
+        }
+        return Frame.checkShort("A name in 'destination'", name.replace("%2F", "/"));
+    }
+
+    private static StompException invalid(String detail) {
+        return StompException.ofFrame("Invalid destination", detail);
+    }
+
+    /** Whether a subscription has a queue of its own. */
+    boolean isBound() {
+        return kind == Kind.TOPIC || kind == Kind.EXCHANGE;
+    }
+
+    /** The header {@code destination} of a MESSAGE. */
+    static String format(String exchange, String key) {
+        if (exchange.isEmpty()) {
+            return "/queue/" + escape(key);
+        } else if (exchange.equals("amq.topic")) {
+            return "/topic/" + escape(key);
+        }
+        return "/exchange/" + escape(exchange) + (key.isEmpty() ? "" : "/" + escape(key));
+    }
+
+    private static String escape(String name) {
+        StringBuilder escaped = new StringBuilder(name.length());
+        for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
+            if (each < ' ' || each == '/' || each == '%') {
+                escaped.append('%').append(HEX.toHexDigits(each));
+            } else {
+                escaped.append((char) each);
+            }
+        }
+        return escaped.toString();
+    }
+
+    /** The header {@code reply-to} of a MESSAGE: a destination for the answer. */
+    static String ofReplyTo(String replyTo) {
+        return PREFIXES.stream().anyMatch(replyTo::startsWith) ? replyTo : REPLY_PREFIX + replyTo;
+    }
+}

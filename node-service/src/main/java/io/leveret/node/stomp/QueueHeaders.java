@@ -1,0 +1,98 @@
+package io.leveret.node.stomp;
+
+import io.leveret.node.broker.vhost.QueueDeclaration;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the queue that a frame asks for from its headers, with RabbitMQ's defaults and names. Pure. */
+final class QueueHeaders {
+
+    static final String NAME_PREFIX = "stomp-subscription";
+
+    private static final List<String> NUMBERS =
+            List.of("x-expires", "x-max-length", "x-max-length-bytes", "x-max-priority", "x-message-ttl");
+    private static final List<String> TEXTS =
+            List.of("x-dead-letter-exchange", "x-dead-letter-routing-key", "x-queue-type");
+
+    /** In Erlang's external term format: the version, and a tuple of two. */
+    private static final byte[] PAIR = {(byte) 0x83, 0x68, 2};
+
+    private static final int EMPTY_STRING = 0x6a;
+    private static final int STRING = 0x6b;
+
+    private QueueHeaders() {}
+
+    static QueueDeclaration declaration(String name, Destination.Kind kind, Frame frame) {
+        boolean isShared = kind == Destination.Kind.QUEUE;
+        boolean isDurable = frame.flag("durable", frame.flag("persistent", isShared));
+        boolean isExclusive = isShared ? !isDurable : kind == Destination.Kind.EXCHANGE;
+        Map<String, Object> arguments = new HashMap<>();
+        for (String each : NUMBERS) {
+            Long number = frame.number(each, Long.MIN_VALUE, Long.MAX_VALUE);
+            if (number != null) {
+                arguments.put(each, number);
+            }
+        }
+        for (String each : TEXTS) {
+            String text = frame.header(each);
+            if (text != null) {
+                arguments.put(each, text);
+            }
+        }
+        return new QueueDeclaration(
+                name,
+                false,
+                isDurable,
+                frame.flag("exclusive", isExclusive),
+                frame.flag("auto-delete", !isShared || !isDurable),
+                arguments);
+    }
+
+    /** Whether a SUBSCRIBE or an UNSUBSCRIBE is about a durable subscription. */
+    static boolean isDurable(Frame frame) {
+        return frame.flag("durable", false) || frame.flag("persistent", false);
+    }
+
+    /** The name of a subscription's own queue; null if any new name will do. */
+    static @Nullable String fixedName(Destination destination, Frame frame) {
+        String named = frame.header("x-queue-name");
+        if (named != null) {
+            if (named.isEmpty() || named.indexOf('\n') >= 0 || named.indexOf('\r') >= 0) {
+                throw StompException.ofFrame("Invalid header", "'x-queue-name' is empty, or has line breaks.");
+            }
+            return Frame.checkShort("'x-queue-name'", named);
+        }
+        String id = frame.header("id");
+        return id != null && isDurable(frame) ? durableName(destination.key(), id) : null;
+    }
+
+    /** RabbitMQ hashes the Erlang term {@code {Key, Id}}. With any other name, a migrated subscriber would lose its backlog. */
+    static String durableName(String key, String id) {
+        ByteArrayOutputStream term = new ByteArrayOutputStream();
+        term.writeBytes(PAIR);
+        for (String each : List.of(key, id)) {
+            byte[] bytes = each.getBytes(StandardCharsets.UTF_8);
+            if (bytes.length == 0) {
+                term.write(EMPTY_STRING);
+            } else {
+                term.write(STRING);
+                term.write(bytes.length >> Byte.SIZE);
+                term.write(bytes.length);
+                term.writeBytes(bytes);
+            }
+        }
+        try {
+            byte[] hash = MessageDigest.getInstance("MD5").digest(term.toByteArray());
+            return NAME_PREFIX + "-" + Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no MD5", e);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.leveret.node.stomp;
+
+import io.leveret.node.clients.ChannelContext;
+import java.util.List;
+
+/** The channel of a STOMP connection, as its parts see it. Used on the connection's event loop. */
+interface Session extends ChannelContext {
+
+    /** The header {@code session} of CONNECTED. */
+    String id();
+
+    String version();
+
+    /** Sends the RECEIPT of a frame, if it asks for one. */
+    void done(Frame frame);
+
+    /** Suspends the channel until all its SENDs are confirmed. After a refusal it never goes on. */
+    void afterConfirms(Runnable then);
+
+    /** Runs these steps before the frames that wait. */
+    void runFirst(List<Runnable> steps);
+}

@@ -1,0 +1,79 @@
+package io.leveret.node.stomp;
+
+import io.leveret.node.broker.vhost.BrokerException;
+import io.leveret.node.clients.Entrance;
+import io.leveret.node.clients.Refusals;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The content of an ERROR frame. {@code getMessage()} is its body. */
+final class StompException extends RuntimeException {
+
+    private final String title;
+    private final boolean isFatal;
+    private final transient Map<String, String> headers;
+
+    private StompException(String title, String detail, boolean isFatal, Map<String, String> headers) {
+        super(detail, null, false, false);
+        this.title = title;
+        this.isFatal = isFatal;
+        this.headers = headers;
+    }
+
+    /** One frame is ignored, and the connection stays open, as in RabbitMQ. */
+    static StompException ofFrame(String title, String detail) {
+        return new StompException(title, detail, false, Map.of());
+    }
+
+    /** The connection closes. */
+    static StompException fatal(String title, String detail) {
+        return new StompException(title, detail, true, Map.of());
+    }
+
+    /** An error that RabbitMQ names by its AMQP reply code, such as {@code NOT_FOUND}. The connection closes. */
+    static StompException ofCode(String code, String reason) {
+        return fatal(code.toLowerCase(Locale.ROOT), code + " - " + reason);
+    }
+
+    static StompException of(Throwable thrown) {
+        if (thrown instanceof StompException own) {
+            return own;
+        }
+        BrokerException refusal = Refusals.of(thrown);
+        return ofCode(refusal.kind().name(), String.valueOf(refusal.getMessage()));
+    }
+
+    /** @param value null adds nothing */
+    StompException with(String header, @Nullable String value) {
+        if (value == null) {
+            return this;
+        }
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(header, value);
+        return new StompException(title, detail(), isFatal, more);
+    }
+
+    /** The header {@code message}. */
+    String title() {
+        return title;
+    }
+
+    String detail() {
+        return String.valueOf(getMessage());
+    }
+
+    boolean isFatal() {
+        return isFatal;
+    }
+
+    Map<String, String> headers() {
+        return headers;
+    }
+
+    /** On one line, whatever the client has sent. */
+    String forLog() {
+        return Entrance.shown(title + ": " + detail());
+    }
+}

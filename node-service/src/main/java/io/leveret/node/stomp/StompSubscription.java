@@ -1,0 +1,90 @@
+package io.leveret.node.stomp;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.Subscription.Settlement;
+import io.leveret.node.clients.ChannelConsumers;
+import io.leveret.node.clients.ChannelContext;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/** One subscription: writes its MESSAGE frames, and knows what a cumulative ACK covers. Used on the connection's event loop. */
+final class StompSubscription implements ChannelContext.DeliveryWriter {
+
+    static final String SEPARATOR = "@@";
+
+    private final FrameOutput out;
+    private final @Nullable String id;
+    private final Destination destination;
+    private final AckMode mode;
+    private final String idPrefix;
+    private final boolean hasAckHeader;
+
+    /** The tags of unsettled deliveries in the mode {@code client}, ascending. Bound: the prefetch. */
+    private final ArrayDeque<Long> unsettled = new ArrayDeque<>(0);
+
+    enum AckMode {
+        AUTO,
+        /** An ACK or NACK covers the earlier messages of the subscription, too. */
+        CLIENT,
+        CLIENT_INDIVIDUAL;
+
+        static AckMode of(Frame frame) {
+            String word = frame.headers().getOrDefault("ack", "auto");
+            return switch (word) {
+                case "auto" -> AUTO;
+                case "client" -> CLIENT;
+                case "client-individual" -> CLIENT_INDIVIDUAL;
+                default ->
+                    throw StompException.ofFrame(
+                            "Invalid header",
+                            "'ack' must be auto, client or client-individual, but is '" + word + "'.");
+            };
+        }
+    }
+
+    /** @param id null for a subscription of STOMP 1.0 that has none */
+    StompSubscription(
+            Session session, FrameOutput out, String tag, @Nullable String id, Destination destination, AckMode mode) {
+        this.out = out;
+        this.id = id;
+        this.destination = destination;
+        this.mode = mode;
+        idPrefix = tag + SEPARATOR + session.id() + SEPARATOR;
+        hasAckHeader = mode != AckMode.AUTO && session.version().equals(Greeting.NEWEST);
+    }
+
+    @Nullable
+    String id() {
+        return id;
+    }
+
+    Destination destination() {
+        return destination;
+    }
+
+    @Override
+    public void write(long tag, boolean isRedelivered, Message message) {
+        if (mode == AckMode.CLIENT) {
+            unsettled.add(tag);
+        }
+        String messageId = idPrefix + tag;
+        Head head = new Head("MESSAGE")
+                .add(MessageHeaders.SUBSCRIPTION, id)
+                .add(Frame.DESTINATION, Destination.format(message.exchange(), message.routingKey()))
+                .add(MessageHeaders.MESSAGE_ID, messageId)
+                .add(MessageHeaders.REDELIVERED, String.valueOf(isRedelivered))
+                .add(MessageHeaders.ACK, hasAckHeader ? messageId : null);
+        MessageHeaders.addTo(head, message);
+        out.send(head, message.body());
+    }
+
+    /** Settles a delivery and, in the mode {@code client}, the earlier ones of this subscription, but of no other. */
+    void settle(long tag, Settlement settlement, ChannelConsumers consumers) {
+        if (unsettled.contains(tag)) {
+            for (long each = unsettled.remove(); each != tag; each = unsettled.remove()) {
+                consumers.settle(each, false, settlement);
+            }
+        }
+        consumers.settle(tag, false, settlement);
+    }
+}

@@ -1,0 +1,261 @@
+package io.leveret.node.stomp;
+
+import io.leveret.node.clients.Endpoints;
+import io.leveret.node.clients.Entrance;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the start of a connection until its WebSocket is open, and then passes the payloads on as a stream of bytes. Used on
+ * the socket's event loop.
+ *
+ * <p>Bound: Netty collects each WebSocket frame, which may have the size of a STOMP frame. Before the login, a client may
+ * send {@link #EARLY_BYTES_MAX}.
+ */
+final class WebSocketHandler extends ChannelInboundHandlerAdapter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WebSocketHandler.class);
+
+    /** Basic authentication with a token fits. */
+    private static final int HTTP_HEADER_BYTES_MAX = 64 << 10;
+
+    static final int EARLY_BYTES_MAX = HTTP_HEADER_BYTES_MAX + FrameDecoder.HEAD_BYTES_MAX;
+
+    /** The highest first. */
+    private static final List<String> SUBPROTOCOLS = List.of("v12.stomp", "v11.stomp", "v10.stomp");
+
+    private static final String BASIC = "Basic ";
+    private static final String VERSION = "13";
+
+    private final WebSocketConfig config;
+    private final Duration timeout;
+    private @Nullable Future<?> timer;
+    private StompConfig.@Nullable Passcode basicLogin;
+    private @Nullable Client client;
+    private boolean isAnswered;
+
+    /** The connection behind the WebSocket. */
+    interface Client {
+
+        boolean hasLoggedIn();
+
+        void malformed(StompException fault);
+    }
+
+    WebSocketHandler(WebSocketConfig config, Duration timeout) {
+        this.config = config;
+        this.timeout = timeout;
+    }
+
+    void addTo(ChannelPipeline pipeline) {
+        pipeline.addLast(
+                new EarlyBytes(),
+                new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HTTP_HEADER_BYTES_MAX)),
+                new HttpObjectAggregator(0, true),
+                this);
+    }
+
+    /** The user of the request's Basic authentication, if that counts. */
+    StompConfig.@Nullable Passcode basicLogin() {
+        return basicLogin;
+    }
+
+    void serve(Client connection) {
+        client = connection;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        timer = ctx.executor().schedule(() -> ctx.channel().close(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        stopTimer();
+        ctx.fireChannelInactive();
+    }
+
+    private void stopTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        try {
+            if (message instanceof FullHttpRequest request && !isAnswered) {
+                isAnswered = true;
+                upgrade(ctx, request);
+            } else if (message instanceof WebSocketFrame frame) {
+                take(ctx, frame);
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    private static void take(ChannelHandlerContext ctx, WebSocketFrame frame) {
+        if (frame instanceof CloseWebSocketFrame) {
+            ctx.writeAndFlush(frame.retain());
+            ctx.close();
+        } else if (frame instanceof PingWebSocketFrame) {
+            if (ctx.channel().isWritable()) { // a client that does not read gets no growing queue of pongs
+                ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+            }
+        } else if (!(frame instanceof PongWebSocketFrame)) {
+            ctx.fireChannelRead(frame.content().retain());
+        }
+    }
+
+    private void upgrade(ChannelHandlerContext ctx, FullHttpRequest request) {
+        String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+        String authorization = config.usesHttpAuth() ? request.headers().get(HttpHeaderNames.AUTHORIZATION) : null;
+        basicLogin = authorization == null ? null : parseBasic(authorization);
+        if (request.decoderResult().isFailure()) {
+            refuse(ctx, HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.");
+        } else if (!new QueryStringDecoder(request.uri()).rawPath().equals(config.path())) {
+            refuse(ctx, HttpResponseStatus.NOT_FOUND, "Web STOMP is at " + config.path() + ". There is no SockJS.");
+        } else if (!VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
+            refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, "Web STOMP needs a WebSocket of version 13.");
+        } else if (origin != null && !isAllowed(origin)) {
+            LOG.warn(
+                    "WebSocket from {} refused: its origin {} is not in web_stomp.allow_origins",
+                    Endpoints.client(ctx.channel()),
+                    Entrance.shown(origin));
+            refuse(ctx, HttpResponseStatus.FORBIDDEN, "Pages of this origin may not connect.");
+        } else if (authorization != null && basicLogin == null) {
+            refuse(ctx, HttpResponseStatus.BAD_REQUEST, "The Authorization header must be of the Basic scheme.");
+        } else {
+            accept(ctx, request);
+        }
+    }
+
+    private boolean isAllowed(String origin) {
+        return config.origins().isEmpty() || config.origins().contains(origin.toLowerCase(Locale.ROOT));
+    }
+
+    private static StompConfig.@Nullable Passcode parseBasic(String authorization) {
+        if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return null;
+        }
+        try {
+            byte[] bytes = Base64.getDecoder()
+                    .decode(authorization.substring(BASIC.length()).strip());
+            String[] parts = new String(bytes, StandardCharsets.UTF_8).split(":", 2);
+            return parts.length == 2 ? new StompConfig.Passcode(parts[0], parts[1]) : null;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private void accept(ChannelHandlerContext ctx, FullHttpRequest request) {
+        List<String> offered = request.headers().getAll(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL).stream()
+                .flatMap(each -> Stream.of(each.split(",", -1)))
+                .map(String::strip)
+                .toList();
+        String subprotocol =
+                SUBPROTOCOLS.stream().filter(offered::contains).findFirst().orElse(null);
+        if (subprotocol != null) {
+            request.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, subprotocol); // Netty would take the first
+        }
+        WebSocketDecoderConfig frames = WebSocketDecoderConfig.newBuilder()
+                .maxFramePayloadLength(config.bodyBytesMax() + FrameDecoder.HEAD_BYTES_MAX + 2)
+                .closeOnProtocolViolation(false)
+                .build();
+        try {
+            new WebSocketServerHandshaker13(config.path(), subprotocol, frames).handshake(ctx.channel(), request);
+        } catch (WebSocketHandshakeException e) {
+            refuse(ctx, HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+            return;
+        }
+        stopTimer();
+        ctx.fireChannelActive();
+    }
+
+    private static void refuse(ChannelHandlerContext ctx, HttpResponseStatus status, String reason) {
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(reason + "\n", StandardCharsets.UTF_8));
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_PLAIN)
+                .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
+                .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION)
+                .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
+        ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (client == null) {
+            ctx.close();
+        } else if (cause instanceof CorruptedWebSocketFrameException corrupt) {
+            client.malformed(
+                    corrupt.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG)
+                            ? FrameDecoder.bodyTooLarge(config.bodyBytesMax(), WebSocketConfig.LIMIT_NAME)
+                            : StompException.fatal("Malformed WebSocket frame", String.valueOf(corrupt.getMessage())));
+        } else {
+            ctx.fireExceptionCaught(cause);
+        }
+    }
+
+    /** Counts the bytes before the decoders have collected them. */
+    private final class EarlyBytes extends ChannelInboundHandlerAdapter {
+
+        private long bytes;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            bytes += ((ByteBuf) message).readableBytes();
+            if (client != null && client.hasLoggedIn()) {
+                ctx.fireChannelRead(message);
+                ctx.pipeline().remove(this);
+            } else if (bytes <= EARLY_BYTES_MAX) {
+                ctx.fireChannelRead(message);
+            } else {
+                ReferenceCountUtil.release(message);
+                if (client == null) {
+                    ctx.close();
+                } else {
+                    client.malformed(FrameDecoder.tooLarge(
+                            "A client may send " + EARLY_BYTES_MAX + " bytes before it has logged in."));
+                }
+            }
+        }
+    }
+}

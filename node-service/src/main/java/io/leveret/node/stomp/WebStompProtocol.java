@@ -1,0 +1,54 @@
+package io.leveret.node.stomp;
+
+import io.leveret.model.Networks;
+import io.leveret.node.clients.ClientProtocol;
+import io.leveret.node.clients.ClientServer;
+import io.leveret.node.clients.Endpoints;
+import io.leveret.node.clients.TlsConfig;
+import io.leveret.node.runtime.SerialExecutor;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelPipeline;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** STOMP over WebSocket, without and with TLS. */
+public record WebStompProtocol(
+        StompConfig config,
+        List<InetSocketAddress> addresses,
+        @Nullable TlsConfig tls,
+        @Nullable Networks proxies,
+        WebSocketConfig web)
+        implements ClientProtocol {
+
+    private static final String NAME = "Web STOMP";
+
+    @Override
+    public Names names() {
+        return Transport.names(NAME, "");
+    }
+
+    @Override
+    public void addHandlers(ChannelPipeline pipeline) {
+        new WebSocketHandler(web, config.loginTimeout()).addTo(pipeline);
+    }
+
+    @Override
+    public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
+        WebSocketHandler handler = socket.pipeline().get(WebSocketHandler.class);
+        StompConfig.Passcode basic = handler.basicLogin();
+        Transport transport = new Transport(
+                NAME,
+                web.framing(),
+                web.bodyBytesMax(),
+                WebSocketConfig.LIMIT_NAME,
+                false,
+                "",
+                web.usesHttpAuth(),
+                basic == null ? config.defaultLogin() : basic);
+        StompConnection connection =
+                new StompConnection(socket, Endpoints.of(socket, names()), transport, config, server, executor);
+        handler.serve(connection);
+        return connection;
+    }
+}

@@ -1,0 +1,280 @@
+package io.leveret.node.stomp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.model.Networks;
+import io.leveret.model.UserName;
+import io.leveret.model.control.Credentials;
+import io.leveret.node.broker.auth.Account;
+import io.leveret.node.broker.auth.AuthBackend;
+import io.leveret.node.broker.auth.ChainLink;
+import io.leveret.node.broker.auth.ChainSettings;
+import io.leveret.node.broker.auth.LoginResult;
+import io.leveret.node.broker.auth.Question;
+import io.leveret.node.broker.auth.Rights;
+import io.leveret.node.clients.ConnectionStatistics;
+import io.leveret.node.clients.ServerLimits;
+import io.leveret.node.clients.TlsConfig;
+import io.leveret.node.tls.TlsProtocols;
+import io.leveret.testing.StompClient;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Logins, limits, alarms and the end of a connection. */
+class StompConnectionTest extends StompFixture {
+    private static final String Q = "destination:/queue/q";
+
+    private ConnectionStatistics listed() throws Exception {
+        return broker().server
+                .connections()
+                .connections()
+                .toCompletableFuture()
+                .get()
+                .get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            CONNECT | passcode:wrong     | Access refused for user 'guest'
+            CONNECT | host:localhost     | names the virtual host
+            CONNECT | host:other         | access to vhost 'other' refused
+            CONNECT | accept-version:2.0 | Supported versions are 1.0,1.1,1.2
+            CONNECT | heart-beat:soon    | two numbers
+            SEND    | destination:q      | You must log in
+            """)
+    void anErrorBeforeTheLoginClosesTheConnection(String command, String header, String words) throws Exception {
+        StompClient client = socket();
+        client.send(command, "", header);
+
+        assertClosedWith(client, words);
+    }
+
+    @Test
+    void aClientThatDoesNotLogInIsDisconnected() throws Exception {
+        protocol = plain(config(100, 0));
+
+        assertClosedWith(socket(), "stomp.login_timeout");
+    }
+
+    @Test
+    void aPasscodeMayHaveTheSizeOfAToken() throws Exception {
+        StompClient client = socket();
+        client.send("CONNECT", "", "login:guest", "passcode:" + "x".repeat(Credentials.SECRET_BYTES_MAX));
+
+        assertClosedWith(client, "Access refused");
+    }
+
+    @Test
+    void theDefaultUserIsOnlyForLoopbackAlsoBehindAProxy() throws Exception {
+        protocol = new StompProtocol(config(60_000, 0), addresses, null, Networks.ALL, BODY_BYTES_MAX, false, false);
+        String header = "PROXY TCP4 192.0.2.7 192.0.2.1 1234 61613\r\n";
+        StompClient guest = socket();
+        guest.write(header + "CONNECT\n\n\0");
+        assertClosedWith(guest, "Access refused for user 'guest'");
+
+        StompClient other = socket();
+        other.write(header);
+        other.connect("login:ro", "passcode:ro");
+        assertThat(listed().peerHost()).isEqualTo("192.0.2.7");
+        assertThat(listed().protocol()).isEqualTo("STOMP 1.2");
+    }
+
+    /** Accepts everybody, and allows everything but what is called secret. No answer comes at once. */
+    private record SlowBackend() implements AuthBackend, Rights {
+        private static <T> CompletionStage<T> later(T answer) {
+            return CompletableFuture.supplyAsync(
+                    () -> answer, CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
+        }
+
+        @Override
+        public String name() {
+            return LDAP;
+        }
+
+        @Override
+        public CompletionStage<LoginResult> authenticate(String user, byte[] password, Consumer<String> notes) {
+            return later(
+                    new LoginResult.Accepted(new Account(new UserName(user), List.of(), Account.NEVER, List.of())));
+        }
+
+        @Override
+        public Rights rights(Account account) {
+            return this;
+        }
+
+        @Override
+        public Boolean known(Question question) {
+            return null;
+        }
+
+        @Override
+        public CompletionStage<Boolean> ask(Question question, Consumer<String> notes) {
+            return later(!question.toString().contains("secret"));
+        }
+
+        @Override
+        public CompletionStage<Void> probe() {
+            return later(null);
+        }
+
+        @Override
+        public Duration timeout() {
+            return Duration.ofMinutes(1);
+        }
+    }
+
+    @Test
+    void eachFrameRunsOnceWhileAnExternalBackendIsAsked() throws Exception {
+        limits = settings -> settings.withAuth(new ChainSettings(
+                List.of(ChainLink.parse("ldap")),
+                Map.of("ldap", time -> new SlowBackend()),
+                Set.of(),
+                Duration.ZERO,
+                false,
+                Duration.ZERO,
+                Set.of()));
+        StompClient client = client("login:ann");
+
+        client.call("SUBSCRIBE", "", "destination:/topic/k", "id:0");
+        client.call("BEGIN", "", "transaction:t");
+        client.send("SEND", "1", Q, "reply-to:/temp-queue/t", "transaction:t");
+        client.call("COMMIT", "", "transaction:t");
+        client.call("SEND", "2", Q);
+        client.call("SUBSCRIBE", "", "destination:/topic/k", "id:1", "durable:true", "auto-delete:false");
+        assertThat(queues()).hasSize(4);
+        client.call("UNSUBSCRIBE", "", "id:1", "durable:true");
+
+        assertThat(queues()).hasSize(3);
+        awaitReady("q", 2);
+        client.send("SUBSCRIBE", "", "destination:/queue/secret", "id:2");
+        assertClosedWith(client, "access_refused", "secret");
+    }
+
+    @Test
+    void aCertificateLogsInOverTls() throws Exception {
+        X509Bundle both = new CertificateBuilder()
+                .subject("CN=ro")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                both.toKeyManagerFactory().getKeyManagers(),
+                both.toTrustManagerFactory().getTrustManagers(),
+                null);
+        TlsConfig tls = new TlsConfig(
+                addresses,
+                () -> context,
+                TlsConfig.ClientCertificates.NEEDED,
+                TlsConfig.LoginFrom.COMMON_NAME,
+                TlsProtocols.VERSIONS,
+                Runnable::run);
+        protocol = new StompProtocol(config(60_000, 0), List.of(), tls, null, BODY_BYTES_MAX, false, true);
+        broker();
+        StompClient client = closedLater(
+                new StompClient(context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)));
+
+        client.connect();
+
+        assertThat(listed().user()).isEqualTo("ro");
+        client.send("SEND", "", Q);
+        assertClosedWith(client, "access_refused", "user 'ro'");
+    }
+
+    @Test
+    void withImplicitConnectALargeFirstSendLogsIn() throws Exception {
+        protocol = new StompProtocol(config(60_000, 0), addresses, null, null, BODY_BYTES_MAX, true, false);
+
+        socket().call("SEND", "x".repeat(BODY_BYTES_MAX), Q);
+
+        awaitReady("q", 1);
+    }
+
+    @Test
+    void theFramesOfAClientThatWaitsForNothingStillRun() throws Exception {
+        CountDownLatch closed = new CountDownLatch(1);
+        broker().hashing.submit(() -> closed.await(1, TimeUnit.MINUTES));
+        broker().definitions.setSlow(true);
+        try (StompClient client = socket()) {
+            client.write("CONNECT\n\n\0" + "SEND\ndestination:q\n\nm\0".repeat(3));
+        }
+        closed.countDown();
+        await().until(() ->
+                broker().server.connections().size() == 1 && listed().state().equals("closing"));
+
+        broker().definitions.setSlow(false);
+
+        awaitReady("q", 3);
+    }
+
+    @Test
+    void anAlarmHoldsPublishersBackAndLetsConsumersGoOn() throws Exception {
+        StompClient publisher = client();
+        publisher.call("SEND", "before", Q);
+        broker().server.connections().block("low on disk");
+
+        publisher.send("SEND", "during", Q, "receipt:1");
+
+        await().until(() -> listed().state().equals("blocked"));
+        awaitReady("q", 1);
+        StompClient consumer = client();
+        consumer.call("SUBSCRIBE", "", Q, "id:0");
+        assertThat(consumer.expect("MESSAGE").text()).isEqualTo("before");
+        broker().server.connections().unblock();
+        publisher.expect("RECEIPT");
+        assertThat(consumer.expect("MESSAGE").text()).isEqualTo("during");
+    }
+
+    @Test
+    void aPausedNodeSaysWhyItClosesAndRefuses() throws Exception {
+        StompClient before = client();
+
+        broker().server.connections().refuseNew("this node is paused");
+        broker().server.connections().closeAll("this node is paused");
+
+        assertClosedWith(before, "connection_forced", "this node is paused");
+        StompClient after = socket();
+        after.send("CONNECT", "");
+        assertClosedWith(after, "this node is paused");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, -1, node connection limit", "-1, 1, number of channels"})
+    void theLimitsOfTheNodeCount(long connections, long channels, String words) throws Exception {
+        limits =
+                settings -> settings.withLimits(2047, new ServerLimits(connections, channels, 1 << 20, Long.MAX_VALUE));
+        StompClient first = client();
+        StompClient second = socket();
+
+        second.send("CONNECT", "");
+
+        assertClosedWith(second, words);
+        first.call("DISCONNECT", "");
+        client();
+    }
+
+    @Test
+    void heartbeatsGoBothWays() throws Exception {
+        StompClient listening = client("heart-beat:0,1");
+        StompClient silent = client("heart-beat:1,0");
+
+        assertThat(List.of(listening.read(), listening.read(), listening.read()))
+                .containsOnly((int) '\n');
+        assertClosedWith(silent, "Missed heartbeats");
+        listening.call("DISCONNECT", "");
+    }
+}

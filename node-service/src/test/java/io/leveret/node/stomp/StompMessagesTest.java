@@ -1,0 +1,259 @@
+package io.leveret.node.stomp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.testing.StompClient;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Sending, subscribing and settling. */
+class StompMessagesTest extends StompFixture {
+    private static final String Q = "destination:/queue/q";
+
+    @Test
+    void aReceiptWaitsForTheConfirmAndSoDoAllBehindIt() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "first", Q);
+        broker().queue("q").isStuck = true;
+
+        client.send("SEND", "slow", Q, "receipt:1");
+        client.send("SEND", "fast", "destination:/queue/other", "receipt:2");
+        client.send("SUBSCRIBE", "", "destination:/queue/other", "id:0", "receipt:3");
+        assertThat(client.expect("MESSAGE").text()).isEqualTo("fast");
+
+        broker().queue("q").unstick();
+        for (String each : List.of("1", "2", "3")) {
+            assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo(each);
+        }
+    }
+
+    @Test
+    void aRefusedMessageGetsAnErrorAfterTheEarlierReceipts() throws Exception {
+        broker().definitions
+                .agree(new DefinitionChange.DeclareQueue(
+                        new QueueDefinition(
+                                QueueName.of("/", "full"),
+                                true,
+                                false,
+                                false,
+                                Map.of("x-max-length", 1, "x-overflow", "reject-publish")),
+                        null));
+        StompClient client = client();
+
+        client.write(
+                "SEND\ndestination:/amq/queue/full\nreceipt:1\n\n\0SEND\ndestination:/amq/queue/full\nreceipt:2\n\n\0");
+
+        assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo("1");
+        assertThat(assertClosedWith(client, "Message refused", "/amq/queue/full")
+                        .header("receipt-id"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void aDeletedQueueIsDeclaredAgainWithItsArguments() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "lost with its queue", Q, "x-max-length:5");
+        broker().definitions.agree(new DefinitionChange.DeleteQueue(QueueName.of("/", "q")));
+
+        client.call("SEND", "kept", Q);
+
+        awaitReady("q", 1);
+        assertThat(broker().definitions.image().queue(QueueName.of("/", "q")).arguments())
+                .containsEntry("x-max-length", 5L);
+    }
+
+    @Test
+    void aLostQueueEndsTheConnectionOfItsSubscriber() throws Exception {
+        StompClient client = client();
+        client.call("SUBSCRIBE", "", Q, "id:7");
+
+        broker().definitions.agree(new DefinitionChange.DeleteQueue(QueueName.of("/", "q")));
+
+        assertThat(assertClosedWith(client, "Server cancelled subscription").header("subscription"))
+                .isEqualTo("7");
+    }
+
+    @Test
+    void aCumulativeAckLeavesOtherSubscriptionsAlone() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "other", "destination:/queue/other");
+        client.call("SUBSCRIBE", "", "destination:/queue/other", "id:other", "ack:client");
+        client.expect("MESSAGE");
+        for (String each : List.of("1", "2", "3")) {
+            client.call("SEND", each, Q);
+        }
+        client.call("SUBSCRIBE", "", Q, "id:a@@b", "ack:client");
+        client.expect("MESSAGE");
+        String second = client.expect("MESSAGE").header("ack");
+        client.expect("MESSAGE");
+
+        client.call("ACK", "", "id:" + second);
+        client.call("DISCONNECT", "");
+
+        awaitReady("q", 1);
+        awaitReady("other", 1);
+    }
+
+    @Test
+    void anAckOfAnEarlierConnectionSettlesNothing() throws Exception {
+        StompClient first = client();
+        first.call("SEND", "m", Q);
+        first.call("SUBSCRIBE", "", Q, "id:0", "ack:client-individual");
+        String stale = first.expect("MESSAGE").header("ack");
+        first.call("DISCONNECT", "");
+        StompClient second = client();
+        second.call("SUBSCRIBE", "", Q, "id:0", "ack:client-individual");
+        assertThat(second.expect("MESSAGE").header("redelivered")).isEqualTo("true");
+
+        second.send("ACK", "", "id:" + stale);
+
+        assertThat(second.expect("ERROR").header("message")).isEqualTo("Subscription not found");
+        second.call("DISCONNECT", "");
+        awaitReady("q", 1);
+    }
+
+    @Test
+    void aLargeCommitPublishesEverythingInOrderBeforeLaterFrames() throws Exception {
+        StompClient client = client();
+        client.call("BEGIN", "", "transaction:t");
+        for (int i = 0; i < 10_000; i++) {
+            client.send("SEND", "" + i, Q, "transaction:t");
+        }
+        client.call("SEND", "outside", Q);
+        awaitReady("q", 1);
+
+        client.send("COMMIT", "", "transaction:t");
+        client.call("SEND", "after", Q);
+
+        client.call("SUBSCRIBE", "", Q, "id:0");
+        assertThat(client.expect("MESSAGE").text()).isEqualTo("outside");
+        for (int i = 0; i < 10_000; i++) {
+            assertThat(client.expect("MESSAGE").text()).isEqualTo("" + i);
+        }
+        assertThat(client.expect("MESSAGE").text()).isEqualTo("after");
+    }
+
+    @Test
+    void aCommitAcksNothingUntilItsMessagesAreConfirmed() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "", "destination:/queue/out");
+        client.call("SEND", "forward me", Q);
+        client.call("SUBSCRIBE", "", Q, "id:0", "ack:client");
+        String ack = client.expect("MESSAGE").header("ack");
+        broker().queue("out").isStuck = true;
+        client.call("BEGIN", "", "transaction:t");
+        client.call("ACK", "", "id:" + ack, "transaction:t");
+        client.send("SEND", "forwarded", "destination:/queue/out", "transaction:t");
+        client.send("COMMIT", "", "transaction:t", "receipt:c");
+        awaitReady("out", 2);
+
+        broker().server.connections().closeAll("test");
+
+        assertClosedWith(client, "connection_forced");
+        awaitReady("q", 1);
+        broker().queue("out").unstick();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/exchange/missing, not_found", "/queue/a/b, Invalid destination"})
+    void oneBadSendEndsItsTransactionBeforeAnythingIsPublished(String destination, String error) throws Exception {
+        StompClient client = client();
+        client.call("BEGIN", "", "transaction:t");
+        client.send("SEND", "good", Q, "transaction:t");
+        client.send("SEND", "bad", "destination:" + destination, "transaction:t");
+        client.send("COMMIT", "", "transaction:t", "receipt:c");
+
+        assertClosedWith(client, error);
+        awaitReady("q", 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"guest, /exchange/missing/k, not_found", "cf, /topic/k, access_refused"})
+    void aRefusedSubscriptionGetsNoReceiptAndLeavesNoQueue(String user, String destination, String error)
+            throws Exception {
+        StompClient client = client("login:" + user, "passcode:" + user);
+
+        client.send("SUBSCRIBE", "", "destination:" + destination, "id:0", "receipt:1");
+
+        assertClosedWith(client, error);
+        await().until(() -> queues().isEmpty());
+    }
+
+    @Test
+    void aSubscriberThatIsClosedDuringItsDeclarationLeavesNoQueue() throws Exception {
+        StompClient client = client();
+        List<String> declared = new CopyOnWriteArrayList<>();
+        broker().definitions
+                .addListener((delta, image) -> delta.queuesDeclared()
+                        .forEach(each -> declared.add(each.name().value())));
+        broker().definitions.setSlow(true);
+        client.write("BEGIN\ntransaction:t\nreceipt:1\n\n\0SUBSCRIBE\ndestination:/topic/k\nid:0\n\n\0");
+        client.expect("RECEIPT");
+        broker().server.connections().closeAll("test");
+        assertClosedWith(client, "connection_forced");
+
+        broker().definitions.setSlow(false);
+
+        assertThat(declared).hasSize(1);
+        await().until(() -> queues().isEmpty());
+    }
+
+    @Test
+    void aPublisherCannotForgeTheHeadersOfTheNode() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "", Q, "ack:forged", "subscription:forged", "redelivered:true");
+
+        client.call("SUBSCRIBE", "", Q, "id:0");
+
+        assertThat(client.expect("MESSAGE").headers())
+                .doesNotContainValue("forged")
+                .containsEntry("redelivered", "false");
+    }
+
+    @Test
+    void aLargeBinaryBodyArrivesWhole() throws Exception {
+        byte[] body = new byte[BODY_BYTES_MAX];
+        new Random(1).nextBytes(body);
+        StompClient client = client();
+        client.call("SUBSCRIBE", "", Q, "id:0");
+
+        client.send("SEND", body, Q, "content-length:" + body.length);
+
+        assertThat(Arrays.equals(client.expect("MESSAGE").body(), body)).isTrue();
+    }
+
+    @Test
+    void theErrorForAnOversizedFrameReachesAClientThatIsStillSending() throws Exception {
+        StompClient client = client();
+
+        client.send("SEND", "small", Q, "receipt:1");
+        client.send("SEND", new byte[4 * BODY_BYTES_MAX], Q, "receipt:2", "content-length:" + 4 * BODY_BYTES_MAX);
+
+        client.expect("RECEIPT");
+        assertThat(assertClosedWith(client, "Frame too large", "stomp.max_frame_size")
+                        .header("receipt-id"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void anUnsettledMessageTimesOut() throws Exception {
+        protocol = plain(config(60_000, 200));
+        StompClient client = client();
+        client.call("SEND", "", Q);
+        client.call("SUBSCRIBE", "", Q, "id:0", "ack:client");
+        client.expect("MESSAGE");
+
+        assertClosedWith(client, "precondition_failed", "timed out");
+        awaitReady("q", 1);
+    }
+}
