@@ -56,6 +56,10 @@ final class Launcher {
             own.put("LEVERET_METRICS_TLS_PORT", port("LEVERET_METRICS_TLS_PORT", "none", node));
         }
         own.put("LEVERET_METRICS_PORT", port("LEVERET_METRICS_PORT", hasMetricsTls ? "none" : "15692", node));
+        own.put("LEVERET_STOMP_PORT", port("LEVERET_STOMP_PORT", "61613", node));
+        own.put("LEVERET_STOMP_TLS_PORT", port("LEVERET_STOMP_TLS_PORT", "none", node));
+        own.put("LEVERET_WEB_STOMP_PORT", port("LEVERET_WEB_STOMP_PORT", "15674", node));
+        own.put("LEVERET_WEB_STOMP_TLS_PORT", port("LEVERET_WEB_STOMP_TLS_PORT", "none", node));
         own.put("LEVERET_NODE_NAME", node.fullName());
         own.put("LEVERET_LOG_FILE", folder.log(node.name()).toString());
         own.put(

@@ -40,6 +40,10 @@ final class ListenerLines {
         return switch (protocol(listener)) {
             case "amqp" -> "AMQP 0-9-1";
             case "amqp/ssl" -> "AMQP 0-9-1 over TLS";
+            case "stomp" -> "STOMP";
+            case "stomp/ssl" -> "STOMP over TLS";
+            case "http/web-stomp" -> "STOMP over WebSockets";
+            case "https/web-stomp" -> "STOMP over WebSockets and TLS (HTTPS)";
             case "clustering" -> "inter-node and CLI tool communication";
             case "http" -> "control API for the admin and CLI tools";
             case "http/prometheus" -> "Prometheus exporter API over HTTP";

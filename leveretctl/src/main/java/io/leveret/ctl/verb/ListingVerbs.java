@@ -141,11 +141,13 @@ public final class ListingVerbs {
                         .withOptions(Option.VHOST),
                 Verb.of("list_channels", Group.MONITORING, "Lists all channels in the node", ListingVerbs::channels)
                         .withColumns(CHANNEL_COLUMNS),
+                Verb.of("list_connections", Group.MONITORING, "Lists client connections", ListingVerbs::connections)
+                        .withColumns(CONNECTION_COLUMNS),
                 Verb.of(
-                                "list_connections",
+                                "list_stomp_connections",
                                 Group.MONITORING,
-                                "Lists AMQP 0.9.1 connections for the node",
-                                ListingVerbs::connections)
+                                "Lists STOMP connections",
+                                ListingVerbs::stompConnections)
                         .withColumns(CONNECTION_COLUMNS),
                 Verb.of("list_consumers", Group.MONITORING, "Lists all consumers for a vhost", ListingVerbs::consumers)
                         .withColumns(CONSUMER_COLUMNS)
@@ -316,11 +318,31 @@ public final class ListingVerbs {
     private static void connections(Call call) {
         List<String> columns =
                 Listing.columns(call, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
-        JsonNode connections = call.client().get("/connections");
+        JsonNode all = call.client().get("/connections");
         call.say("Listing connections ...");
+        connections(call, columns, all);
+    }
+
+    private static void stompConnections(Call call) {
+        List<String> columns = Listing.columns(call, List.of("name", "protocol"), CONNECTION_COLUMNS);
+        var stomp = Texts.NODES.arrayNode();
+        call.client().get("/connections").values().stream()
+                .filter(each -> protocol(each).contains("STOMP"))
+                .forEach(stomp::add);
+        call.say("Listing STOMP connections ...");
+        connections(call, columns, stomp);
+    }
+
+    /** As a term of Erlang: {@code {0,9,1}} for AMQP, or one such as {@code {'STOMP',{1,2}}}. */
+    private static String protocol(JsonNode connection) {
+        String words = connection.path("protocol").asString("");
+        return words.contains("STOMP") ? words.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}") : "{0,9,1}";
+    }
+
+    private static void connections(Call call, List<String> columns, JsonNode connections) {
         rows(call, columns, connections, (connection, column) -> switch (column) {
             case "pid" -> Texts.of(Pids.ofConnection(connection));
-            case "protocol" -> Texts.of("{0,9,1}");
+            case "protocol" -> Texts.of(protocol(connection));
             default -> connection.path(column);
         });
     }

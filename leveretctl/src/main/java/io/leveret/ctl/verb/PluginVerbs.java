@@ -8,20 +8,26 @@ import io.leveret.ctl.command.NamePattern;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Texts;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
 import io.leveret.model.Plugins;
 import io.leveret.model.RabbitMq;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The commands of rabbitmq-plugins. What plugins add to RabbitMQ is part of Leveret, so the set of plugins never changes:
- * enabling one of them succeeds, and disabling one is refused.
+ * The commands of rabbitmq-plugins. What plugins add to RabbitMQ is part of Leveret. Most are always on: enabling one succeeds,
+ * and disabling one is refused. The optional ones go into {@code enabled_plugins}, which a node reads when it starts.
  */
 final class PluginVerbs {
 
+    private static final List<String> OPTIONAL = List.of(Plugins.STOMP, Plugins.WEB_STOMP);
+
     /** The plugins of RabbitMQ whose functions Leveret has. */
-    private static final List<String> PARTS = Plugins.BUILT_IN;
+    private static final List<String> PARTS = Plugins.with(OPTIONAL);
 
     private PluginVerbs() {}
 
@@ -32,7 +38,7 @@ final class PluginVerbs {
                         .withOptions(
                                 Option.flag("--minimal", "Prints only the names")
                                         .or("-m"),
-                                Option.flag("--enabled", "Lists the enabled plugins, which all are")
+                                Option.flag("--enabled", "Lists only the enabled plugins")
                                         .or("-E"),
                                 Option.flag("--implicitly-enabled", "As --enabled")
                                         .or("-e"),
@@ -43,12 +49,12 @@ final class PluginVerbs {
                 Verb.of(
                                 "directories",
                                 Group.PLUGINS,
-                                "Displays the plugin directories: there are none",
+                                "Displays the enabled plugins file. There are no plugin directories",
                                 PluginVerbs::directories)
                         .withOptions(Option.ignored("--offline", ""), Option.ignored("--online", "")),
                 several("enable", "Enables one or more plugins", 0, PluginVerbs::enable),
                 several("disable", "Disables one or more plugins", 0, PluginVerbs::disable),
-                several("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::enable),
+                several("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::set),
                 several("is_enabled", "Health check that these plugins are enabled", 1, PluginVerbs::check));
     }
 
@@ -57,15 +63,16 @@ final class PluginVerbs {
                 .withArguments("<plugin> [<plugin> ...]", argumentsMin, Verb.ANY_NUMBER)
                 .withOptions(
                         Option.flag("--online", "Fails unless the node is running"),
-                        Option.flag("--offline", "Asks no node; no plugin is ever changed"),
+                        Option.flag("--offline", "Asks no node"),
                         Option.flag("--all", "Stands for all plugins"));
     }
 
     private static void list(Call call) {
         String pattern = call.arguments().isEmpty() ? ".*" : call.argument(0);
-        List<String> names =
-                PARTS.stream().filter(name -> isLike(name, pattern)).toList();
-        boolean isRunning = isRunning(call);
+        List<String> enabled = Plugins.with(PluginFile.of(call).enabled());
+        List<String> running = running(call);
+        List<String> names = (call.has("enabled") || call.has("implicitly-enabled") ? enabled : PARTS)
+                .stream().filter(name -> isLike(name, pattern)).toList();
         call.say("Listing plugins with pattern \"" + pattern + "\" ...");
         if (call.isJson()) {
             var json = Texts.NODES.objectNode();
@@ -73,11 +80,12 @@ final class PluginVerbs {
             var plugins = json.putArray("plugins");
             for (String name : names) {
                 ObjectNode plugin = plugins.addObject();
-                plugin.put("enabled", "enabled").put("name", name).put("running", isRunning);
-                plugin.put("running_version", isRunning ? RabbitMq.VERSION : null);
+                plugin.put("enabled", enabled.contains(name) ? "enabled" : "not_enabled");
+                plugin.put("name", name).put("running", running.contains(name));
+                plugin.put("running_version", running.contains(name) ? RabbitMq.VERSION : null);
                 plugin.put("version", RabbitMq.VERSION);
             }
-            call.print(json.put("status", isRunning ? "running" : "node_down"));
+            call.print(json.put("status", running.isEmpty() ? "node_down" : "running"));
             return;
         }
         if (call.has("minimal")) {
@@ -86,39 +94,49 @@ final class PluginVerbs {
         }
         call.say(" Configured: E = explicitly enabled; e = implicitly enabled");
         call.say(" | Status: "
-                + (isRunning
-                        ? "* = running on " + call.node()
-                        : "[failed to contact " + call.node() + " - status not shown]"));
+                + (running.isEmpty()
+                        ? "[failed to contact " + call.node() + " - status not shown]"
+                        : "* = running on " + call.node()));
         call.say(" |/");
         int width = names.stream().mapToInt(String::length).max().orElse(0);
-        String state = isRunning ? "[E*] " : "[E ] ";
-        names.forEach(name -> call.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION));
+        for (String name : names) {
+            String state = "[" + (enabled.contains(name) ? "E" : " ") + (running.contains(name) ? "*" : " ") + "] ";
+            call.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION);
+        }
     }
 
-    /** The plugins are known without a node. While an image is built there is no secret either. */
-    private static boolean isRunning(Call call) {
+    /** The plugins of the node; none if it does not answer. While an image is built there is no node, and no secret. */
+    private static List<String> running(Call call) {
         try {
             call.client().get("/node");
-            return true;
+            JsonNode node = call.client()
+                    .ask("GET", PercentEncoding.path("nodes", call.node()), null)
+                    .body();
+            return Plugins.with(node.path("enabled_plugins").values().stream()
+                    .map(each -> each.asString(""))
+                    .filter(OPTIONAL::contains)
+                    .toList());
         } catch (NodeUnreachable | CtlFailure e) {
-            return false;
+            return List.of();
         }
     }
 
     private static void directories(Call call) {
+        Path path = PluginFile.of(call).path();
+        String file = path == null ? null : path.toString();
         if (call.isJson()) {
             call.print(Texts.NODES
                     .objectNode()
                     .putNull("plugins_dir")
                     .putNull("plugins_expand_dir")
-                    .putNull("enabled_plugins_file"));
+                    .put("enabled_plugins_file", file));
             return;
         }
         call.say("Listing plugin directories used by node " + call.node());
         call.print("Plugin archives directory: (none)");
         call.print("Plugin expansion directory: (none)");
-        call.print("Enabled plugins file: (none)");
-        call.say("The plugins are part of Leveret, and always enabled.");
+        call.print("Enabled plugins file: " + (file == null ? "(none)" : file));
+        call.say("The plugins are part of Leveret. All but those for STOMP are always enabled.");
     }
 
     private static boolean isLike(String name, String pattern) {
@@ -126,6 +144,18 @@ final class PluginVerbs {
     }
 
     private static void enable(Call call) {
+        change(call, toEnable(call), List.of());
+    }
+
+    private static void set(Call call) {
+        List<String> wanted = toEnable(call);
+        List<String> others = new ArrayList<>(OPTIONAL);
+        others.removeAll(Plugins.optionalAmong(wanted));
+        change(call, wanted, others);
+    }
+
+    /** The optional plugins among the arguments. */
+    private static List<String> toEnable(Call call) {
         announce(call, "Enabling");
         String missing = call.arguments().stream()
                 .filter(name -> !PARTS.contains(name))
@@ -137,20 +167,26 @@ final class PluginVerbs {
                     "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '" + call.program()
                             + " list' shows what it has.");
         }
-        unchanged(call);
+        boolean isAll = call.has("all") && PluginFile.of(call).path() != null;
+        return isAll
+                ? OPTIONAL
+                : call.arguments().stream().filter(OPTIONAL::contains).toList();
     }
 
     private static void disable(Call call) {
         announce(call, "Disabling");
         List<String> fixed = call.has("all")
-                ? PARTS
-                : call.arguments().stream().filter(PARTS::contains).toList();
+                ? Plugins.BUILT_IN
+                : call.arguments().stream().filter(Plugins.BUILT_IN::contains).toList();
         if (!fixed.isEmpty()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,
                     "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", fixed));
         }
-        unchanged(call);
+        change(
+                call,
+                List.of(),
+                call.arguments().stream().filter(OPTIONAL::contains).toList());
     }
 
     private static void announce(Call call, String doing) {
@@ -162,19 +198,32 @@ final class PluginVerbs {
         call.arguments().forEach(call::say);
     }
 
-    private static void unchanged(Call call) {
+    private static void change(Call call, List<String> add, List<String> remove) {
+        PluginFile before = PluginFile.of(call);
+        PluginFile after = before.change(add, remove);
+        List<String> enabled = Plugins.with(after.enabled());
+        boolean isChanged = !after.enabled().equals(before.enabled());
+        List<String> running = call.has("offline") || (add.isEmpty() && !isChanged) ? List.of() : running(call);
+        boolean isRestartDue = !running.isEmpty() && !running.equals(enabled);
+        if (isRestartDue) {
+            call.warn("Restart the process of " + call.node() + " to apply " + after.path()
+                    + ". Until then its ports stay as they are.");
+        }
         if (call.isJson()) {
-            var json = Texts.NODES.objectNode().put("mode", "online");
-            json.set("set", Texts.of(PARTS));
+            var json = Texts.NODES.objectNode().put("mode", isChanged || isRestartDue ? "offline" : "online");
+            json.set("set", Texts.of(enabled));
             json.putArray("started");
             json.putArray("stopped");
             call.print(json);
             return;
         }
         call.say("The following plugins have been configured:");
-        PARTS.forEach(name -> call.say("  " + name));
+        enabled.forEach(name -> call.say("  " + name));
         call.say("Applying plugin configuration to " + call.node() + "...");
-        call.say("Plugin configuration unchanged.");
+        call.say(
+                isChanged
+                        ? "Offline change; changes will take effect at broker restart."
+                        : "Plugin configuration unchanged.");
     }
 
     private static void check(Call call) {
@@ -183,13 +232,16 @@ final class PluginVerbs {
         }
         List<String> asked = call.arguments();
         call.say("Asking node " + call.node() + " if " + plugins(asked) + " enabled...");
+        boolean isNodeAsked = !call.has("offline") && asked.stream().anyMatch(OPTIONAL::contains);
+        List<String> enabled =
+                isNodeAsked ? running(call) : Plugins.with(PluginFile.of(call).enabled());
         List<String> missing =
-                asked.stream().filter(name -> !PARTS.contains(name)).toList();
+                asked.stream().filter(name -> !enabled.contains(name)).toList();
         if (!missing.isEmpty()) {
             throw CtlFailure.error(
                     CtlFailure.UNAVAILABLE,
                     capital(plugins(missing)) + " not enabled on node " + call.node()
-                            + ". Enabled plugins and dependencies: " + String.join(", ", PARTS));
+                            + ". Enabled plugins and dependencies: " + String.join(", ", enabled));
         }
         String sentence = capital(plugins(asked)) + " enabled on node " + call.node();
         call.tell(sentence, Texts.NODES.objectNode().put("message", sentence).put("result", "ok"));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.ctl.CtlTest;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import io.leveret.model.settings.Cookie;
 import io.leveret.model.settings.RabbitMqSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +100,45 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run("is_enabled", "rabbitmq_mqtt").status()).isEqualTo(69);
         assertThat(run("disable", "rabbitmq_mqtt").status()).isZero();
         assertThat(run("disable", "rabbitmq_management").status()).isEqualTo(69);
+    }
+
+    @Test
+    void stompGoesIntoThePluginsFileAndNeedsARestart(@TempDir Path folder) {
+        Map<String, String> settings = Map.of(
+                "LEVERET_SECRET",
+                Cookie.secret("clover"),
+                "LEVERET_CONFIG_DIR",
+                folder.toString(),
+                "LEVERET_NODE_NAME",
+                NODE);
+        Path file = folder.resolve("enabled_plugins");
+        assertThat(run(settings, "list", "-q", "-E", "stomp").out()).isEmpty();
+
+        Run enabled = run(settings, "enable", "rabbitmq_web_stomp");
+
+        assertThat(enabled.out()).contains("  rabbitmq_stomp\n", "take effect at broker restart");
+        assertThat(enabled.err()).contains("Restart the process of " + NODE);
+        assertThat(file).hasContent("[rabbitmq_management,rabbitmq_prometheus,rabbitmq_web_stomp].");
+        assertThat(run(settings, "list", "-q", "q_stomp").out()).startsWith("[E ] rabbitmq_stomp");
+        assertThat(run(settings, "is_enabled", "rabbitmq_stomp").status()).isEqualTo(69);
+
+        answers.put(
+                "GET " + PercentEncoding.path("nodes", NODE),
+                "200 {\"enabled_plugins\":[\"rabbitmq_stomp\",\"rabbitmq_web_stomp\"]}");
+        assertThat(run(settings, "is_enabled", "rabbitmq_stomp").status()).isZero();
+        assertThat(run(settings, "enable", "rabbitmq_web_stomp").err()).isEmpty();
+        assertThat(run(settings, "disable", "rabbitmq_stomp").err()).contains("Restart");
+        assertThat(file).hasContent("[rabbitmq_management,rabbitmq_prometheus].");
+    }
+
+    @Test
+    void stompIsNotChangedWhereNoFileWouldDecide() {
+        assertThat(run("enable", "rabbitmq_stomp"))
+                .satisfies(run -> assertThat(run.status()).isEqualTo(69))
+                .satisfies(run -> assertThat(run.err()).contains("LEVERET_STOMP=true"));
+        assertThat(run(Map.of("LEVERET_STOMP", "true"), "disable", "rabbitmq_stomp")
+                        .err())
+                .contains("is enabled by LEVERET_STOMP");
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.model.Causes;
+import io.leveret.model.Plugins;
+import io.leveret.model.settings.EnabledPlugins;
+import io.leveret.model.settings.InvalidSettingsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The optional plugins in the settings of this machine.
+ *
+ * @param path of {@code enabled_plugins}; null if the node reads none
+ * @param listed what that file has
+ * @param byVariables the optional plugins that something other than the file enables
+ */
+record PluginFile(@Nullable Path path, List<String> listed, List<String> byVariables) {
+
+    /** Without these, the node would warn that it has ports which the file does not ask for. */
+    private static final List<String> OF_NEW_FILE = List.of("rabbitmq_management", "rabbitmq_prometheus");
+
+    static PluginFile of(Call call) {
+        String named = call.option("enabled-plugins-file");
+        Path path = named == null ? EnabledPlugins.file(call.environment()) : Path.of(named);
+        try {
+            List<String> listed = path == null || !Files.exists(path) ? OF_NEW_FILE : EnabledPlugins.read(path);
+            List<String> byVariables = new ArrayList<>(Plugins.optionalIn(call.environment()));
+            byVariables.removeAll(Plugins.optionalAmong(listed));
+            return new PluginFile(path, listed, byVariables);
+        } catch (InvalidSettingsException e) {
+            throw CtlFailure.error(CtlFailure.DATA, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The optional plugins that the node has after its next start. */
+    List<String> enabled() {
+        Set<String> all = new TreeSet<>(byVariables);
+        all.addAll(Plugins.optionalAmong(listed));
+        return List.copyOf(all);
+    }
+
+    /** Writes the file, if that changes anything. As in RabbitMQ, Web STOMP goes when STOMP goes. */
+    PluginFile change(List<String> add, List<String> remove) {
+        for (String each : remove) {
+            if (byVariables.contains(each)) {
+                throw CtlFailure.error(
+                        CtlFailure.UNAVAILABLE,
+                        each + " is enabled by " + Plugins.OPTIONAL.get(each)
+                                + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
+            }
+        }
+        List<String> next = new ArrayList<>(listed);
+        next.removeIf(each -> Plugins.optionalAmong(List.of(each)).stream().anyMatch(remove::contains));
+        add.stream()
+                .filter(each -> !next.contains(each) && !byVariables.contains(each))
+                .forEach(next::add);
+        if (!next.equals(listed)) {
+            write(next);
+        }
+        return new PluginFile(path, next, byVariables);
+    }
+
+    /** In place, because the file may be mounted into a container. */
+    private void write(List<String> plugins) {
+        if (path == null) {
+            throw CtlFailure.error(
+                    CtlFailure.UNAVAILABLE,
+                    "There is no enabled_plugins file, because neither LEVERET_CONFIG_DIR nor RABBITMQ_ENABLED_PLUGINS_FILE"
+                            + " is set. Start the node with LEVERET_STOMP=true or LEVERET_WEB_STOMP=true instead.");
+        }
+        try {
+            boolean isNew = !Files.exists(path);
+            Files.writeString(path, EnabledPlugins.text(plugins));
+            if (isNew) {
+                // Root writes it, and the node's user must read it.
+                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+            }
+        } catch (IOException e) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, "Cannot write " + path + ": " + Causes.describe(e));
+        }
+    }
+}
