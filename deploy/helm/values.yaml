@@ -126,7 +126,7 @@ extraConfiguration: ""
 extraConfigurationExistingSecret: ""
 # The text of advanced.config.
 advancedConfiguration: ""
-# Leveret loads no plugins. The log of a node names those of these lists whose functions it lacks.
+# rabbitmq_stomp and rabbitmq_web_stomp open their ports. Other plugins are built in, or the log of a node names them as missing.
 plugins: ""
 extraPlugins: ""
 
@@ -203,20 +203,32 @@ containerPorts:
   amqpTls: 5671
   manager: 15672
   metrics: 9419
+  stomp: 61613
+  stompTls: 61614
+  webStomp: 15674
+  webStompTls: 15673
 
 service:
   type: ClusterIP
-  # Whether the service has AMQP without TLS, and the admin.
+  # Whether the service has AMQP and STOMP without TLS, and the admin.
   portEnabled: true
   managerPortEnabled: true
   ports:
     amqp: 5672
     amqpTls: 5671
     manager: 15672
+    stomp: 61613
+    stompTls: 61614
+    webStomp: 15674
+    webStompTls: 15673
   nodePorts:
     amqp: ""
     amqpTls: ""
     manager: ""
+    stomp: ""
+    stompTls: ""
+    webStomp: ""
+    webStompTls: ""
   clusterIP: ""
   loadBalancerIP: ""
   loadBalancerClass: ""

@@ -107,11 +107,29 @@ amqpTls: amqp-tls
 {{- if .Values.metrics.enabled }}
 metrics: metrics
 {{- end }}
+{{- /* The values of an earlier release lack these ports. */}}
+{{- $usual := dict "stomp" 61613 "stompTls" 61614 "webStomp" 15674 "webStompTls" 15673 }}
+{{- $_ := merge .Values.containerPorts $usual }}
+{{- $_ = merge .Values.service.ports $usual }}
+{{- $plugins := regexSplit "[,;\\s]+" (print .Values.plugins " " .Values.extraPlugins) -1 }}
+{{- if or (has "rabbitmq_stomp" $plugins) (has "rabbitmq_web_stomp" $plugins) }}
+stomp: stomp
+{{- if .Values.auth.tls.enabled }}
+stompTls: stomp-tls
+{{- end }}
+{{- end }}
+{{- if has "rabbitmq_web_stomp" $plugins }}
+webStomp: web-stomp
+{{- if .Values.auth.tls.enabled }}
+webStompTls: web-stomp-tls
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Those of the ports that the service has. Metrics need no password, and a balancer would mix those of several nodes. */}}
 {{- define "leveret.servicePorts" -}}
 {{- $isOffered := dict "amqp" .Values.service.portEnabled "amqpTls" true "manager" .Values.service.managerPortEnabled }}
+{{- $isOffered = merge $isOffered (dict "stomp" .Values.service.portEnabled "stompTls" true "webStomp" .Values.service.portEnabled "webStompTls" true) }}
 {{- range $key, $port := include "leveret.ports" . | fromYaml }}
 {{- if get $isOffered $key }}
 {{ $key }}: {{ $port }}

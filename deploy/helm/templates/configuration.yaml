@@ -28,6 +28,21 @@ stringData:
     {{- if (.Values.ldap).enabled }}
     {{- include "leveret.ldap" .Values.ldap | nindent 4 }}
     {{- end }}
+    {{- $ports := include "leveret.ports" . | fromYaml }}
+    {{- if $ports.stomp }}
+    stomp.listeners.tcp.1 = {{ .Values.containerPorts.stomp }}
+    {{- end }}
+    {{- if $ports.stompTls }}
+    stomp.listeners.ssl.1 = {{ .Values.containerPorts.stompTls }}
+    {{- end }}
+    {{- if $ports.webStomp }}
+    web_stomp.tcp.port = {{ .Values.containerPorts.webStomp }}
+    {{- end }}
+    {{- if $ports.webStompTls }}
+    web_stomp.ssl.port = {{ .Values.containerPorts.webStompTls }}
+    web_stomp.ssl.certfile = /etc/leveret-tls/tls.crt
+    web_stomp.ssl.keyfile = /etc/leveret-tls/tls.key
+    {{- end }}
     {{- if .Values.loadDefinition.enabled }}
     load_definitions = {{ .Values.loadDefinition.file }}
     {{- end }}

@@ -38,6 +38,27 @@ class HelmChartTest {
                 .containsExactly("5672", "15672");
     }
 
+    @Test
+    void thePluginsForStompOpenTheirPortsEverywhere() throws IOException {
+        HelmRelease release = HelmRelease.of(
+                "",
+                "extraPlugins=rabbitmq_web_stomp",
+                "auth.tls.enabled=true",
+                "auth.tls.existingSecret=tls",
+                "containerPorts.stomp=1613");
+
+        assertThat(release.notes()).doesNotContain("These values");
+        assertThat(release.settings("shop-leveret-0", folder).environment())
+                .containsEntry("LEVERET_STOMP", "true")
+                .containsEntry("LEVERET_STOMP_PORT", "1613")
+                .containsEntry("LEVERET_STOMP_TLS_PORT", "61614")
+                .containsEntry("LEVERET_WEB_STOMP_TLS_PORT", "15673");
+        assertThat(release.find("Service", "shop-leveret").at("/spec/ports").findValuesAsString("port"))
+                .contains("61613", "61614", "15674", "15673");
+        assertThat(release.spec("NetworkPolicy").at("/ingress/2").findValuesAsString("port"))
+                .contains("1613", "61614", "15674", "15673");
+    }
+
     /** Helm warns of a symbolic link at every command. */
     @Test
     void theChartHasACopyOfTheAlertsAndNoLinks() throws IOException {
