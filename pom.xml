@@ -243,7 +243,7 @@
     </profile>
     <profile>
       <id>example</id>
-      <modules><module>examples/spring-failover</module></modules>
+      <modules><module>examples/spring-failover</module><module>examples/spring-stomp</module></modules>
     </profile>
     <profile>
       <id>all</id>

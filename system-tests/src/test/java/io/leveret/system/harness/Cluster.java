@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -51,6 +52,7 @@ public final class Cluster extends BrokerCluster {
 
     private final Path secret;
     private final List<Ports> nodes = new ArrayList<>();
+    private final Map<Integer, List<Integer>> stompPorts = new ConcurrentHashMap<>();
     private final int adminPort;
     private final Map<String, String> settings;
     private final @Nullable Lab lab;
@@ -252,6 +254,15 @@ public final class Cluster extends BrokerCluster {
         return nodes.get(node - 1).tls();
     }
 
+    /** Open when the settings enable STOMP. */
+    public int stompPort(int node) {
+        return stompPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(0);
+    }
+
+    public int webStompPort(int node) {
+        return stompPorts.computeIfAbsent(node, key -> FreePorts.choose(2)).get(1);
+    }
+
     public int controlPort(int node) {
         return nodes.get(node - 1).control();
     }
@@ -317,6 +328,10 @@ public final class Cluster extends BrokerCluster {
         environment.put("LEVERET_METRICS_PORT", String.valueOf(own.metrics()));
         if (settings.containsKey("LEVERET_TLS_CERTIFICATE")) {
             environment.put("LEVERET_TLS_PORT", String.valueOf(own.tls()));
+        }
+        if (settings.containsKey("LEVERET_STOMP")) {
+            environment.put("LEVERET_STOMP_PORT", String.valueOf(stompPort(node)));
+            environment.put("LEVERET_WEB_STOMP_PORT", String.valueOf(webStompPort(node)));
         }
         if (!environment.containsKey("LEVERET_JAR")) {
             environment.put("LEVERET_JAR", Programs.node(programs));
