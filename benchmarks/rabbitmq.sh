@@ -13,6 +13,7 @@ trap exit INT TERM
 
 (umask 377 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/.erlang.cookie")
 echo '[rabbitmq_management].' >"$data/plugins"
+[ "${STOMP:-}" != true ] || echo '[rabbitmq_management,rabbitmq_stomp].' >"$data/plugins"
 for each in $port $((port + 1)) $((port + 2)); do
   cat >"$data/$each.conf" <<CONF
 listeners.tcp.default = 127.0.0.1:$each
@@ -23,6 +24,7 @@ cluster_formation.classic_config.nodes.1 = rabbit$port@localhost
 cluster_formation.classic_config.nodes.2 = rabbit$((port + 1))@localhost
 cluster_formation.classic_config.nodes.3 = rabbit$((port + 2))@localhost
 CONF
+  [ "${STOMP:-}" != true ] || echo "stomp.listeners.tcp.1 = 127.0.0.1:$((each + 15000))" >>"$data/$each.conf"
   RABBITMQ_NODENAME=rabbit$each@localhost RABBITMQ_DIST_PORT=$((each + 20000)) RABBITMQ_CONFIG_FILE=$data/$each.conf \
     RABBITMQ_MNESIA_BASE=$data/$each RABBITMQ_LOG_BASE=$data/$each RABBITMQ_PID_FILE=$data/$each.pid \
     RABBITMQ_ENABLED_PLUGINS_FILE=$data/plugins RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}' \
