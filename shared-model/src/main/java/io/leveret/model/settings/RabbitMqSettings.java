@@ -109,17 +109,21 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
             }
         });
         remarks.checkClusterTls(variables);
-        warnOfUnusedLdap(variables, remarks);
+        warnOfUnusedBackends(settings, variables, remarks);
         StateFolder.complete(variables, remarks);
         return new RabbitMqSettings(Map.copyOf(variables), remarks.lines());
     }
 
-    private static void warnOfUnusedLdap(Map<String, String> variables, SettingsReport remarks) {
+    /** The keys of a backend that is not in the chain let nobody in, so a wrong one need not stop the node. */
+    private static void warnOfUnusedBackends(
+            SettingMap settings, Map<String, String> variables, SettingsReport remarks) {
         String chain = variables
-                .getOrDefault("LEVERET_AUTH_BACKENDS", "")
-                .replace("cache", variables.getOrDefault("LEVERET_AUTH_CACHE_BACKEND", ""));
-        if (variables.containsKey("LEVERET_LDAP_SERVERS") && !chain.contains("ldap")) {
-            remarks.warnings().add("auth_ldap.*: no effect, because auth_backends does not name ldap");
+                .getOrDefault(AuthChain.CHAIN, "")
+                .replace("cache", variables.getOrDefault(AuthChain.CACHED, ""));
+        for (String each : List.of("ldap", "http", "oauth2")) {
+            if (settings.hasAny("auth_" + each) && !chain.contains(each)) {
+                remarks.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.leveret.model.settings;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects what somebody should know about their settings, and what keeps the process from starting. */
 final class SettingsReport {
     private final List<String> faults = new ArrayList<>();
+    private final Map<String, String> keysOfFaults = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, List<Setting>> withoutEffect = new LinkedHashMap<>();
     private final Map<String, List<Setting>> missing = new LinkedHashMap<>();
@@ -25,7 +27,19 @@ final class SettingsReport {
     }
 
     void fault(Setting setting, String reason) {
-        faults.add(setting.place() + " " + setting.key() + ": " + reason);
+        String fault = setting.place() + " " + setting.key() + ": " + reason;
+        faults.add(fault);
+        keysOfFaults.put(fault, setting.key());
+    }
+
+    /** Warns that no key below this one counts, and turns their faults into warnings. */
+    void ignoreSection(String section, String reason) {
+        warnings.add(section + ".*: " + reason);
+        List<String> harmless = faults.stream()
+                .filter(each -> keysOfFaults.getOrDefault(each, "").startsWith(section + "."))
+                .toList();
+        faults.removeAll(harmless);
+        warnings.addAll(harmless);
     }
 
     void warn(Setting setting, String reason) {

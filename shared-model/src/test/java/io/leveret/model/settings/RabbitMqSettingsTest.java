@@ -249,6 +249,19 @@ class RabbitMqSettingsTest {
     }
 
     @Test
+    void aWrongKeyOfABackendStopsTheNodeOnlyIfTheChainNamesIt() throws IOException {
+        write("rabbitmq.conf", "auth_oauth2.https.crl_check = true\nauth_http.user_pth = x\nauth_ldap.port = x\n");
+        assertThat(read().remarks())
+                .hasSize(6)
+                .contains("auth_oauth2.*: no effect, because auth_backends does not name oauth2");
+
+        environment.put("LEVERET_AUTH_BACKENDS", "internal,oauth2");
+        assertThatThrownBy(this::read)
+                .hasMessageContaining("auth_oauth2.https.crl_check: revocation lists")
+                .hasMessageNotContaining("auth_http");
+    }
+
+    @Test
     void anUnknownBackendIsRefused() throws IOException {
         write("rabbitmq.conf", "auth_backends.1 = internal\nauth_backends.2 = rabbit_auth_backend_ip_range\n");
 
