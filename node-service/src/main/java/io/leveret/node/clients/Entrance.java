@@ -43,6 +43,7 @@ public final class Entrance {
     private final Visitor visitor;
     private Admission.@Nullable Permit permit;
     private @Nullable UserRights rights;
+    private final HeldAnswer held;
     private Cancellable expiry = () -> {};
     private boolean hasLeft;
 
@@ -72,6 +73,7 @@ public final class Entrance {
         this.endpoints = endpoints;
         this.executor = executor;
         this.visitor = visitor;
+        this.held = new HeldAnswer(services.authenticator(), endpoints.remote().getAddress(), executor, server.clock());
     }
 
     /** Text from the client for the log: on one line, and cut when it is long. */
@@ -96,7 +98,7 @@ public final class Entrance {
                     registry.events().loggedIn(endpoints, mechanism, shown(name), error);
                     then.accept(found);
                 },
-                this::notChecked);
+                thrown -> notChecked(user, thrown));
     }
 
     /** Counts a login that names no user. */
@@ -106,12 +108,16 @@ public final class Entrance {
                         endpoints.protocol().inMetrics(), endpoints.remote().getAddress());
     }
 
-    private void notChecked(Throwable thrown) {
+    private void notChecked(String user, Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         String refusal = registry.refusal();
         if (refusal != null) {
             visitor.refuse(Refusal.NODE_CLOSED, refusal);
-        } else if (cause instanceof LoginsOverloadedException || cause instanceof BackendUnavailableException) {
+        } else if (cause instanceof BackendUnavailableException) {
+            // Only failures delay it, such as guesses at the password of an internal user.
+            Runnable answer = () -> visitor.refuse(Refusal.OVERLOADED, String.valueOf(cause.getMessage()));
+            held.holdLogin(user, 0, answer, answer);
+        } else if (cause instanceof LoginsOverloadedException) {
             visitor.refuse(Refusal.OVERLOADED, String.valueOf(cause.getMessage()));
         } else {
             visitor.failed(thrown);
@@ -233,9 +239,10 @@ public final class Entrance {
      * Takes a new token for an open connection. A password does not expire, so there is nothing to renew or to refuse.
      *
      * @param then gets the reason of a refusal, or null
+     * @param notChecked gets the reason why nothing is known about the token
      */
     public void updateSecret(
-            OpenConnection connection, ConnectionContext context, byte[] secret, Consumer<@Nullable String> then) {
+            OpenConnection connection, ConnectionContext context, byte[] secret, Consumer<@Nullable String> then, Consumer<String> notChecked) {
         Login before = context.login();
         if (!before.link().authn().equals(AuthBackend.OAUTH2)) {
             then.accept(null);
@@ -245,8 +252,13 @@ public final class Entrance {
                 new LoginChain.Attempt("", secret, endpoints.remote().getAddress());
         services.authenticator()
                 .logIn(attempt, before.link()::equals)
-                .whenComplete((login, thrown) -> executor.run(() -> then.accept(
-                        thrown == null ? renew(connection, context, login) : Causes.describe(thrown))));
+                .whenComplete((login, thrown) -> executor.run(() -> {
+                    if (thrown == null) {
+                        then.accept(renew(connection, context, login));
+                    } else {
+                        notChecked.accept(Causes.describe(thrown));
+                    }
+                }));
     }
 
     private @Nullable String renew(OpenConnection connection, ConnectionContext context, @Nullable Login login) {
@@ -268,6 +280,7 @@ public final class Entrance {
     /** The connection ends, and no longer counts for limits. Any number of times. */
     public void leave() {
         hasLeft = true;
+        held.forget();
         expiry.cancel();
         if (permit != null) {
             permit.release();

@@ -163,10 +163,14 @@ final class DefinitionFollower implements VhostCopy.Definitions {
         removalRefusal = removals.isEmpty() ? null : removalRefusal;
     }
 
-    /** Nodes of release 1.0.0 would drop the federation name, so it waits for the flag of this cluster. */
+    /** Nodes of release 1.0.0 would drop the federation name and fail on a grant, so both wait for the flags of this cluster. */
     private List<DefinitionChange> additions(Set<UserName> users) {
         List<DefinitionChange> additions = new ArrayList<>(wanted.additions(here(), users));
-        if (!new FeatureFlags(local.node().store().cluster()).isEnabled(Feature.STANDBY_VERIFY)) {
+        FeatureFlags flags = new FeatureFlags(local.node().store().cluster());
+        if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
+            additions.removeIf(each -> VhostDefinitions.withoutGrant(each) != null);
+        }
+        if (!flags.isEnabled(Feature.STANDBY_VERIFY)) {
             VhostSettings theirs = wanted.image().vhostSettings(local.name());
             VhostSettings known = new VhostSettings(theirs.isTraced(), theirs.defaultQueueType());
             if (additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)

@@ -1,5 +1,8 @@
 package io.leveret.node.passive;
 
+import java.util.Base64;
+import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -54,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * because arguments may have arrays. Pure.
  */
 record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
+    /** Release 1.0.0 cannot read a grant. So in a snapshot it is inside a global parameter, which no follower copies. */
+    private static final String WRAPPER = "with-grant";
+
     /** @param remove null if the definition can only be replaced */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
         boolean isImmutable() {
@@ -65,23 +71,47 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     Snapshot snapshot() {
         List<DefinitionChange> changes = new ArrayList<>();
         image.users().keySet().forEach(user -> changes.addAll(ofUser(user, DefinitionsImage.EMPTY)));
-        entries(user -> true).forEach(each -> changes.add(each.put));
+        for (Entry each : entries(user -> true)) {
+            PutParameter readable = withoutGrant(each.put);
+            changes.add(readable == null ? each.put : readable);
+            if (readable != null) {
+                String whole = Base64.getEncoder().encodeToString(encoded(each.put).array());
+                changes.add(new PutGlobalParameter(WRAPPER, whole));
+            }
+        }
         RecordWriter out = new RecordWriter();
         out.putList(changes, ChangeCodec::write);
         return Snapshot.of(out.toByteArray());
+    }
+
+    private static DefinitionChange unwrapped(DefinitionChange change) {
+        return change instanceof PutGlobalParameter global && global.name().equals(WRAPPER)
+                ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
+                : change;
+    }
+
+    /** The parameter of an external author, with an author who has no rights. Null for any other change. */
+    static @Nullable PutParameter withoutGrant(DefinitionChange change) {
+        if (change instanceof PutParameter put) {
+            Creator creator = put.parameter().creator();
+            if (creator != null && creator.grant() != null) {
+                return new PutParameter(put.parameter().by(new Creator(new UserName("(an external user)"))));
+            }
+        }
+        return null;
     }
 
     static VhostDefinitions of(Snapshot snapshot, VhostName vhost) throws LinkException {
         try {
             DefinitionsImage image = DefinitionsImage.EMPTY;
             for (DefinitionChange each : new RecordReader(snapshot.bytes()).getList(ChangeCodec::read)) {
-                image = each.applyTo(image).image();
+                image = unwrapped(each).applyTo(image).image();
             }
             if (image.vhost(vhost) == null) {
                 throw new LinkException("the other cluster has no vhost '" + vhost + "'");
             }
             return new VhostDefinitions(image, vhost);
-        } catch (CodecException e) {
+        } catch (CodecException | IllegalArgumentException e) {
             throw new LinkException("cannot read the definitions of the other cluster: " + e.getMessage());
         }
     }

@@ -19,7 +19,7 @@ public record Creator(UserName name, @Nullable Grant grant) {
      * What an external backend gave the user at the time, since no password or token is stored.
      *
      * @param backend an entry of the chain, such as {@code ldap} or {@code ldap+internal}
-     * @param scopes such as {@code read:VHOST/NAME/KEY}; unused if the permissions are internal
+     * @param scopes such as {@code read:VHOST/NAME/KEY} or {@code queue read:VHOST/NAME}; unused if the permissions are internal
      */
     public record Grant(String backend, List<String> tags, List<String> scopes) {
         public Grant {
@@ -34,8 +34,13 @@ public record Creator(UserName name, @Nullable Grant grant) {
     }
 
     /** Whether both are the same person, perhaps with other rights. */
-    public boolean isSameUser(@Nullable Creator other) {
-        return other != null && toString().equals(other.toString()) && (grant == null) == (other.grant == null);
+    public boolean isSameUser(Creator other) {
+        if (!name.equals(other.name)) {
+            return false;
+        }
+        return grant == null || other.grant == null
+                ? hasInternalRights() && other.hasInternalRights()
+                : grant.backend().equals(other.grant.backend());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.leveret.node.amqp.server;
 
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -224,17 +226,18 @@ final class ConnectionHandler
 
     private void updateSecret(ConnectionMethod.UpdateSecret update) {
         ConnectionContext open = Objects.requireNonNull(context, "running without having entered");
-        handshake.entrance().updateSecret(this, open, update.newSecret(), refusal -> {
+        BiConsumer<ReplyCode, String> refuse =
+                (code, reason) -> fail(AmqpException.connection(code, reason).at(update.classId(), update.methodId()));
+        Consumer<@Nullable String> answer = refusal -> {
             if (refusal != null) {
-                fail(AmqpException.connection(ReplyCode.NOT_ALLOWED, refusal).at(update.classId(), update.methodId()));
+                refuse.accept(ReplyCode.NOT_ALLOWED, refusal);
             } else if (state == ConnectionState.RUNNING) {
-                LOG.info(
-                        "connection {} updated its secret, reason: {}",
-                        endpoints.name(),
-                        Entrance.shown(update.reason()));
+                LOG.info("connection {} updated its secret, reason: {}", name(), Entrance.shown(update.reason()));
                 send(new ConnectionMethod.UpdateSecretOk());
             }
-        });
+        };
+        Consumer<String> notChecked = reason -> refuse.accept(ReplyCode.RESOURCE_ERROR, reason);
+        handshake.entrance().updateSecret(this, open, update.newSecret(), answer, notChecked);
     }
 
     /** Deletes the exclusive queues before close-ok, because the client may declare them again at once. */

@@ -98,13 +98,15 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private @Nullable Login counted(Attempt attempt, Verdict verdict) {
-        if (verdict.login() != null) {
-            // A token comes with any name, which must not become exempt from the throttle.
-            if (!verdict.login().link().authn().equals(AuthBackend.OAUTH2)
-                    || attempt.user().isEmpty()) {
+        Login login = verdict.login();
+        boolean isWrongForInternal =
+                verdict.steps().stream().anyMatch(each -> each.result().equals(InternalBackend.WRONG_PASSWORD));
+        if (login != null) {
+            // A token or a namesake must not exempt the name of an internal user from the throttle.
+            if (login.hasInternalRights() ? !login.link().authn().equals(AuthBackend.OAUTH2) : !isInternalName(attempt.user())) {
                 throttle.succeeded(attempt.user(), attempt.from());
             }
-            return verdict.login();
+            return login;
         }
         BackendUnavailableException outage = verdict.steps().stream()
                 .map(Step::outage)
@@ -113,8 +115,8 @@ public final class Authenticator implements AutoCloseable {
                 .orElse(null);
         // An outage must not let somebody guess the passwords of internal users freely.
         if (outage == null
-                || verdict.steps().stream().anyMatch(each -> each.result().equals(InternalBackend.WRONG_PASSWORD))) {
-            throttle.failed(attempt.user(), attempt.from(), clock.nanoTime());
+                || isWrongForInternal) {
+ throttle.failed(attempt.user(), attempt.from(), clock.nanoTime());
         }
         if (outage != null) {
             throw outage;
@@ -123,6 +125,10 @@ public final class Authenticator implements AutoCloseable {
             LOG.info("login from {} refused: {}", attempt.from().getHostAddress(), reasons(verdict));
         }
         return null;
+    }
+
+    private boolean isInternalName(String user) {
+        return InternalBackend.known(permissions.definitions().image(), user) != null;
     }
 
     private static String reasons(Verdict verdict) {

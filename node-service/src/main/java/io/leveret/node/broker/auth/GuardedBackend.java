@@ -1,5 +1,6 @@
 package io.leveret.node.broker.auth;
 
+import java.nio.charset.StandardCharsets;
 import io.leveret.model.Causes;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
@@ -45,7 +46,7 @@ public final class GuardedBackend implements AuthBackend {
     private volatile long probedAtNanos;
     private volatile boolean isClosed;
 
-    private record LoginKey(boolean isAuthentication, String user, String passwordDigest) {}
+    private record LoginKey(boolean isAuthentication, String userDigest, String passwordDigest) {}
 
     private record QuestionKey(Account account, Question question) {}
 
@@ -103,7 +104,7 @@ public final class GuardedBackend implements AuthBackend {
         }
         return request(
                 logins,
-                new LoginKey(isAuthentication, user, password == null ? "" : ControlSignature.digest(password)),
+                new LoginKey(isAuthentication, ControlSignature.digest(user.getBytes(StandardCharsets.UTF_8)), password == null ? "" : ControlSignature.digest(password)),
                 notes,
                 () -> isAuthentication
                         ? backend.authenticate(user, password, notes)

@@ -88,7 +88,7 @@ final class InternalBackend implements AuthBackend {
                 hashing);
     }
 
-    private static @Nullable UserDefinition known(DefinitionsImage image, String user) {
+    static @Nullable UserDefinition known(DefinitionsImage image, String user) {
         try {
             return image.user(new UserName(user));
         } catch (IllegalArgumentException invalidName) {

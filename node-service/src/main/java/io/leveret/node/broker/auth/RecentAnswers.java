@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Bound: {@link #GRANTS_MAX} grants, and one open question for each channel.
  */
 final class RecentAnswers {
-    static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(3);
-    static final int GRANTS_MAX = 256;
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int GRANTS_MAX = 256;
 
     private final Function<Question, CompletionStage<Boolean>> backend;
     private final NodeClock clock;
@@ -70,7 +71,8 @@ final class RecentAnswers {
 
     private Answer answerFor(Question question, long now) {
         Answer answer = answers.get(question);
-        if (answer == null || answer.isIdle(now)) {
+        // A refusal waits for a caller that checks seldom, such as a slow move.
+        if (answer == null || (answer.isIdle(now) && (answer.isAllowed || now - answer.usedAtNanos > REFUSAL_NANOS))) {
             forgetOld(now);
             answer = new Answer();
             answers.put(question, answer);

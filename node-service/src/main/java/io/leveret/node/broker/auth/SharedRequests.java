@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * {@link #CACHED_MAX} answers; each backend limits its open requests.
  */
 final class SharedRequests<K, V> {
-    static final int CACHED_MAX = 20_000;
+    private static final int CACHED_MAX = 20_000;
 
     private final long cacheNanos;
     private final Predicate<V> isCached;

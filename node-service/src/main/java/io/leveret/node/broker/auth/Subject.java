@@ -27,13 +27,9 @@ record Subject(Login login, Rights rights, @Nullable RecentAnswers asked, Boolea
                 ChainLink.parse(grant.backend()),
                 new Account(creator.name(), grant.tags(), Account.NEVER, List.of()),
                 "");
-        List<Scope> scopes = grant.scopes().stream()
-                .map(Scope::parse)
-                .filter(Objects::nonNull)
-                .toList();
         return new Subject(
                 login,
-                login.hasInternalRights() ? permissions.rights(creator.name()) : new Stored(grant.backend(), scopes),
+                login.hasInternalRights() ? permissions.rights(creator.name()) : new StoredRights(grant),
                 null,
                 () -> false);
     }
@@ -47,18 +43,6 @@ record Subject(Login login, Rights rights, @Nullable RecentAnswers asked, Boolea
     void askAhead(Question question) {
         if (asked != null && rights.known(question) == null) {
             asked.askAhead(question);
-        }
-    }
-
-    private record Stored(String backend, List<Scope> scopes) implements Rights {
-        @Override
-        public Boolean known(Question question) {
-            return Scope.allow(scopes, question);
-        }
-
-        @Override
-        public String missing(Question refused) {
-            return "this is not among the rights that '" + backend + "' gave when the parameter was saved";
         }
     }
 }

@@ -318,7 +318,11 @@ public final class UserRights {
 
     private void check(Subject who, Question question) {
         if (!allows(question)) {
-            throw refusal(who, question.shown(), who.rights().missing(question));
+            boolean isMissing = question.kind() == Question.Kind.TOPIC
+                    && !who.login().isInternal()
+                    && image().exchange(new ExchangeName(question.vhost(), question.name())) == null;
+            throw refusal(
+                    who, question.shown(), isMissing ? "the exchange does not exist" : who.rights().missing(question));
         }
     }
 
@@ -339,10 +343,10 @@ public final class UserRights {
         }
     }
 
-    /** Whether only a server knows the answer. */
-    public boolean needsAsking(Question question) {
+    /** Whether {@link #scopesIn} gives all rights, as for a token. */
+    public boolean hasOnlyScopes() {
         Subject who = subject;
-        return who != null && who.rights().known(question) == null;
+        return who != null && who.login().link().authz().equals(AuthBackend.OAUTH2);
     }
 
     /** See {@link Rights#scopesIn}. */

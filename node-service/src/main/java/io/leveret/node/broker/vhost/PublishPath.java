@@ -28,7 +28,6 @@ public final class PublishPath {
     private final Firehose firehose;
     private final PublishServices services;
     private final @Nullable Author author;
-    private final @Nullable String onlyUserId;
 
     /** The exchange for which the write permission was checked in this batch. */
     private @Nullable String allowedExchange;
@@ -58,7 +57,6 @@ public final class PublishPath {
         this.firehose = firehose;
         this.services = services;
         this.author = author;
-        this.onlyUserId = way.has(Rule.USER_ID) ? requireNonNull(author).rights.onlyUserId() : null;
     }
 
     /** Why the publisher must wait; null if it need not. Any thread. */
@@ -135,12 +133,13 @@ public final class PublishPath {
     }
 
     private void checkProperties(Message message) {
-        if (onlyUserId == null && !way.has(Rule.EXPIRATION)) {
+        if (!way.has(Rule.USER_ID) && !way.has(Rule.EXPIRATION)) {
             return;
         }
         MessageProperties properties = MessageProperties.of(message);
         String claimed = properties.text(Property.USER_ID);
-        if (onlyUserId != null && claimed != null && !claimed.equals(onlyUserId)) {
+        String onlyUserId = claimed != null && way.has(Rule.USER_ID) ? requireNonNull(author).rights.onlyUserId() : null;
+        if (onlyUserId != null && !onlyUserId.equals(claimed)) {
             refuse("user_id property set to '" + claimed + "' but authenticated user was '" + onlyUserId + "'");
         }
         refuse(way.has(Rule.EXPIRATION) ? Expiration.fault(properties) : null);

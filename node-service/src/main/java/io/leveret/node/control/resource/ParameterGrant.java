@@ -1,5 +1,7 @@
 package io.leveret.node.control.resource;
 
+import org.jspecify.annotations.Nullable;
+import io.leveret.node.broker.auth.StoredRights;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -36,7 +38,8 @@ final class ParameterGrant {
     private final Set<String> queues = new TreeSet<>();
     private final Set<String> exchanges = new TreeSet<>(Set.of(""));
     private final Set<String> keys = new TreeSet<>();
-    private final List<Scope> scopes = new ArrayList<>();
+    private final List<String> scopes = new ArrayList<>();
+    private boolean namesGeneratedQueue;
 
     private ParameterGrant(UserRights rights) {
         this.rights = rights;
@@ -47,7 +50,7 @@ final class ParameterGrant {
         ParameterGrant grant = new ParameterGrant(rights);
         grant.findNames("", parameter.value());
         rights.enterable(vhosts(parameter)).forEach(grant::add);
-        return grant.scopes.stream().map(Scope::toString).distinct().toList();
+        return grant.scopes.stream().distinct().toList();
     }
 
     private static Set<VhostName> vhosts(ParameterDefinition parameter) {
@@ -70,6 +73,7 @@ final class ParameterGrant {
         } else if (value instanceof List<?> list) {
             list.forEach(each -> findNames(key, Objects.requireNonNullElse(each, 0)));
         } else if (value instanceof String name && ShortString.fits(name)) {
+            namesGeneratedQueue |= GENERATED.matches(name);
             Map.of("queue", queues, "exchange", exchanges, "exchange-key", keys).forEach((ending, names) -> {
                 if (key.endsWith(ending) && names.size() < NAMES_MAX) {
                     names.add(name);
@@ -80,16 +84,18 @@ final class ParameterGrant {
 
     private void add(VhostName vhost) {
         Glob here = Glob.literal(vhost.value());
-        scopes.add(new Scope(Permission.READ, here, Glob.literal(""), null)); // opens the vhost, and nothing in it
-        scopes.addAll(rights.scopesIn(vhost));
+        scopes.add(new Scope(Permission.READ, here, Glob.literal(""), null).toString()); // opens only the vhost
+        rights.scopesIn(vhost).forEach(each -> scopes.add(each.toString()));
+        if (rights.hasOnlyScopes()) {
+            return;
+        }
         for (Permission permission : Permission.values()) {
-            addIfAllowed(
-                    Question.resource(Question.Kind.QUEUE, vhost, A_GENERATED_NAME, permission),
-                    new Scope(permission, here, GENERATED, null));
-            for (String each : queues) {
+            if (!namesGeneratedQueue) {
                 addIfAllowed(
-                        Question.resource(Question.Kind.QUEUE, vhost, each, permission),
-                        new Scope(permission, here, Glob.literal(each), null));
+                        Question.resource(Question.Kind.QUEUE, vhost, A_GENERATED_NAME, permission), GENERATED, null);
+            }
+            for (String each : queues) {
+                addIfAllowed(Question.resource(Question.Kind.QUEUE, vhost, each, permission), Glob.literal(each), null);
             }
             exchanges.forEach(each -> addExchange(vhost, each, permission));
         }
@@ -97,26 +103,20 @@ final class ParameterGrant {
 
     private void addExchange(VhostName vhost, String exchange, Permission permission) {
         Question question = Question.resource(Question.Kind.EXCHANGE, vhost, exchange, permission);
-        Glob here = Glob.literal(vhost.value());
         Glob name = Glob.literal(question.name());
-        if (addIfAllowed(question, new Scope(permission, here, name, null))
+        if (addIfAllowed(question, name, null)
                 && permission != Permission.CONFIGURE
-                && !exchange.isEmpty()) {
-            // Scopes that are known say exactly which keys they allow.
-            Question all = Question.topic(vhost, exchange, permission, ALL_KEYS);
-            if (rights.needsAsking(all)) {
-                addIfAllowed(all, new Scope(permission, here, name, Glob.ANY));
-            }
-            keys.forEach(key -> addIfAllowed(
-                    Question.topic(vhost, exchange, permission, key),
-                    new Scope(permission, here, name, Glob.literal(key))));
+                && !exchange.isEmpty()
+                && !addIfAllowed(Question.topic(vhost, exchange, permission, ALL_KEYS), name, Glob.ANY)) {
+            keys.forEach(key -> addIfAllowed(Question.topic(vhost, exchange, permission, key), name, Glob.literal(key)));
         }
     }
 
-    private boolean addIfAllowed(Question question, Scope scope) {
-        if (Scope.allow(scopes, question)) {
-            return true;
+    private boolean addIfAllowed(Question question, Glob name, @Nullable Glob key) {
+        if (!rights.allows(question)) {
+            return false;
         }
-        return rights.allows(question) && scopes.add(scope);
+        Scope scope = new Scope(question.permission(), Glob.literal(question.vhost().value()), name, key);
+        return scopes.add(StoredRights.onlyFor(question.kind(), scope));
     }
 }

@@ -71,7 +71,9 @@ final class ParameterRights {
     }
 
     private static boolean mayTakeOver(@Nullable Creator who, ParameterDefinition current) {
-        return who == null || (who.grant() != null && who.isSameUser(current.creator()));
+        Creator before = current.creator();
+        return who == null
+                || (before != null && who.isSameUser(before) && (who.grant() != null || before.grant() != null));
     }
 
     private static Object withoutPause(ParameterDefinition parameter) {
