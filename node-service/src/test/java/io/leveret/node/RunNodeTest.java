@@ -65,9 +65,8 @@ class RunNodeTest {
     void aJavaGetsOnlyTheOptionsThatItKnows() throws IOException, InterruptedException {
         assertThat(run("run-node", java("21.0.4", PRINT_OPTIONS), Map.of()).out())
                 .contains("-XX:+UseG1GC")
-.doesNotContain("AOT");
-        assertThat(run("run-node", java("25", PRINT_OPTIONS), Map.of()).out())
-                .contains("-XX:-AOTAdapterCaching");
+                .doesNotContain("AOT");
+        assertThat(run("run-node", java("25", PRINT_OPTIONS), Map.of()).out()).contains("-XX:-AOTAdapterCaching");
     }
 
     @ParameterizedTest

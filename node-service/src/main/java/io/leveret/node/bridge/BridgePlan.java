@@ -1,9 +1,8 @@
 package io.leveret.node.bridge;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.Locale;
 import java.util.Set;

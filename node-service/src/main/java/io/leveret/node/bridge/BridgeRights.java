@@ -1,10 +1,9 @@
 package io.leveret.node.bridge;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UserRights;

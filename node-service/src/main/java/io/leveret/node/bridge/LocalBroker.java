@@ -1,9 +1,8 @@
 package io.leveret.node.bridge;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.Causes;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.vhost.VirtualHost;

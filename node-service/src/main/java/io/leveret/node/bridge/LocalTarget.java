@@ -1,7 +1,6 @@
 package io.leveret.node.bridge;
 
 import io.leveret.model.definition.Creator;
-import io.leveret.model.UserName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.UserRights;
@@ -63,7 +62,8 @@ final class LocalTarget implements Target {
         VirtualHost found = broker.vhost(address.localVhost());
         Creator writer = plan.writer();
         UserRights rights = broker.rights(writer);
-        Firehose.Tap tap = new Firehose.Tap(plan.shown(), 0, writer == null ? "none" : writer.name().value());
+        Firehose.Tap tap = new Firehose.Tap(
+                plan.shown(), 0, writer == null ? "none" : writer.name().value());
         path = found.path(wayIn(), rights, () -> tap);
         Topology topology = new LocalTopology(found, rights, "");
         plan.atTarget().declare(topology);

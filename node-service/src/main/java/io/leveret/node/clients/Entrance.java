@@ -1,26 +1,26 @@
 package io.leveret.node.clients;
 
+import io.leveret.model.Causes;
+import io.leveret.model.UserName;
+import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.AnswerPendingException;
 import io.leveret.node.broker.auth.AuthBackend;
-import io.leveret.node.broker.auth.BackendUnavailableException;
-import io.leveret.node.broker.auth.LoginChain;
-import io.leveret.node.broker.auth.Question;
-import io.leveret.model.Causes;
-import io.leveret.node.runtime.Cancellable;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Objects;
-import io.leveret.model.UserName;
-import io.leveret.model.VhostName;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.auth.LoginChain;
 import io.leveret.node.broker.auth.LoginsOverloadedException;
+import io.leveret.node.broker.auth.Question;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.vhost.VirtualHost;
+import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
 import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -242,7 +242,11 @@ public final class Entrance {
      * @param notChecked gets the reason why nothing is known about the token
      */
     public void updateSecret(
-            OpenConnection connection, ConnectionContext context, byte[] secret, Consumer<@Nullable String> then, Consumer<String> notChecked) {
+            OpenConnection connection,
+            ConnectionContext context,
+            byte[] secret,
+            Consumer<@Nullable String> then,
+            Consumer<String> notChecked) {
         Login before = context.login();
         if (!before.link().authn().equals(AuthBackend.OAUTH2)) {
             then.accept(null);

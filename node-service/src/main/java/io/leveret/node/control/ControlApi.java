@@ -1,7 +1,5 @@
 package io.leveret.node.control;
 
-import io.leveret.node.control.http.Tickets;
-import io.leveret.node.control.resource.AuthenticationResource;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.node.control.definitions.DefinitionsResource;
 import io.leveret.node.control.http.ControlServlet;
@@ -9,8 +7,10 @@ import io.leveret.node.control.http.ControlTls;
 import io.leveret.node.control.http.PeerControl;
 import io.leveret.node.control.http.RequestGuard;
 import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.http.Tickets;
 import io.leveret.node.control.migration.MigrationResource;
 import io.leveret.node.control.ports.PortCheck;
+import io.leveret.node.control.resource.AuthenticationResource;
 import io.leveret.node.control.resource.BackupResource;
 import io.leveret.node.control.resource.BridgeResource;
 import io.leveret.node.control.resource.ConnectionResource;

@@ -1,8 +1,7 @@
 package io.leveret.node.passive;
 
-import io.leveret.model.definition.Creator;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.bridge.BrokerAddress;

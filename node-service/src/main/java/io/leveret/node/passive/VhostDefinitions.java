@@ -1,12 +1,10 @@
 package io.leveret.node.passive;
 
-import java.util.Base64;
-import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
-import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
@@ -23,6 +21,7 @@ import io.leveret.node.broker.definitions.DefinitionChange.DeletePermission;
 import io.leveret.node.broker.definitions.DefinitionChange.DeletePolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteQueue;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteTopicPermission;
+import io.leveret.node.broker.definitions.DefinitionChange.PutGlobalParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.PutOperatorPolicy;
 import io.leveret.node.broker.definitions.DefinitionChange.PutParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.PutPermission;
@@ -35,11 +34,11 @@ import io.leveret.node.broker.definitions.DefinitionChange.SetVhostSettings;
 import io.leveret.node.broker.definitions.DefinitionChange.Unbind;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -75,7 +74,8 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
             PutParameter readable = withoutGrant(each.put);
             changes.add(readable == null ? each.put : readable);
             if (readable != null) {
-                String whole = Base64.getEncoder().encodeToString(encoded(each.put).array());
+                String whole =
+                        Base64.getEncoder().encodeToString(encoded(each.put).array());
                 changes.add(new PutGlobalParameter(WRAPPER, whole));
             }
         }
@@ -111,7 +111,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 throw new LinkException("the other cluster has no vhost '" + vhost + "'");
             }
             return new VhostDefinitions(image, vhost);
-        } catch (CodecException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             throw new LinkException("cannot read the definitions of the other cluster: " + e.getMessage());
         }
     }

@@ -1,9 +1,8 @@
 package io.leveret.node.prometheus;
 
-import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.model.QueueName;
 import io.leveret.node.bridge.Bridges;
-import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.ClusterImage;

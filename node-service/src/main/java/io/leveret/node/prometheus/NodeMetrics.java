@@ -1,9 +1,9 @@
 package io.leveret.node.prometheus;
 
-import io.leveret.node.broker.auth.Authenticator;
-import io.leveret.node.broker.auth.GuardedBackend;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.leveret.model.RabbitMq;
+import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.GuardedBackend;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.clients.AcceptLimit;

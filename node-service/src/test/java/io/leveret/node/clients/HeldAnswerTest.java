@@ -1,11 +1,11 @@
 package io.leveret.node.clients;
 
-import io.leveret.node.broker.auth.Permissions;
-import io.leveret.node.broker.auth.ChainSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.LoginThrottle;
+import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.InMemoryDefinitions;
 import io.leveret.node.runtime.ManualExecutor;
 import java.net.InetAddress;
@@ -20,8 +20,8 @@ class HeldAnswerTest {
     private static final long USUAL = TimeUnit.SECONDS.toNanos(3);
 
     private final ManualExecutor loop = new ManualExecutor();
-    private final Authenticator authenticator =
-            new Authenticator(new Permissions(new InMemoryDefinitions()), Runnable::run, ChainSettings.internal(Set.of()), loop, loop);
+    private final Authenticator authenticator = new Authenticator(
+            new Permissions(new InMemoryDefinitions()), Runnable::run, ChainSettings.internal(Set.of()), loop, loop);
     private final LoginThrottle throttle = authenticator.throttle();
     private final List<String> seen = new ArrayList<>();
 

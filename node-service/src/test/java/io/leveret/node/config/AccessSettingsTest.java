@@ -19,13 +19,17 @@ class AccessSettingsTest {
     @Test
     void loopbackUsersAreAListOrNone() {
         Map<String, String> environment = new HashMap<>(Map.of("LEVERET_SECRET", SECRET));
-        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers()).containsExactly("guest");
+        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers())
+                .containsExactly("guest");
         environment.put("LEVERET_LOOPBACK_USERS", "guest, ops");
-        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers()).containsExactlyInAnyOrder("guest", "ops");
+        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers())
+                .containsExactlyInAnyOrder("guest", "ops");
         environment.put("LEVERET_GUEST_REMOTE", "true");
-        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers()).containsExactly("ops");
+        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers())
+                .containsExactly("ops");
         environment.put("LEVERET_LOOPBACK_USERS", "none");
-        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers()).isEmpty();
+        assertThat(NodeConfig.fromEnvironment(environment).auth().loopbackUsers())
+                .isEmpty();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.leveret.node.control;
 
-import io.leveret.model.definition.Creator;
 import static io.leveret.node.ControlFixture.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.leveret.model.UserName;
+import io.leveret.model.definition.Creator;
 import io.leveret.node.ControlFixture;
 import io.leveret.node.ControlFixture.Reply;
 import io.leveret.node.broker.definitions.DefinitionChange;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,14 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The permissions that every operation takes, over the control API and over AMQP. Each row is tried with exactly its
- * permissions, and then without each of them.
+ * permissions, and then without each of them. External backends give them to a user whose internal namesake may do everything.
  */
 class RightsMatrixTest {
-    private static final String USER = "u";
+    private static final String USER = ExternalUsers.USER;
     private static final String KEY = "a.b";
+    private static final Set<String> EVERYTHING =
+            Set.of("configure:.*", "write:.*", "read:.*", "topic-read:.*", "topic-write:.*");
 
     /** Only a user's tags decide about these, and the admin checks them. */
     private static final Set<String> DECIDED_BY_TAGS = Set.of(
@@ -69,6 +73,7 @@ class RightsMatrixTest {
     static Path folder;
 
     private static ControlFixture node;
+    private static ExternalUsers external;
     private static Connection connection;
 
     /**
@@ -254,23 +259,29 @@ class RightsMatrixTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        external = new ExternalUsers();
+        node = new ControlFixture(folder, external.settings());
         expect(201, node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"\"}"));
         grant(Set.of());
+        connection = connect("pw");
+    }
+
+    private static Connection connect(String secret) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort);
         factory.setUsername(USER);
-        factory.setPassword("pw");
+        factory.setPassword(secret);
         factory.setAutomaticRecoveryEnabled(false);
         factory.setChannelRpcTimeout(30_000);
-        connection = factory.newConnection();
+        return factory.newConnection();
     }
 
     @AfterAll
     static void stop() throws Exception {
         connection.abort();
         node.close();
+        external.close();
     }
 
     @Test
@@ -289,13 +300,34 @@ class RightsMatrixTest {
     @ParameterizedTest
     @MethodSource({"rows", "withoutAmqp"})
     void anOperationTakesItsPermissionsAndNoOther(Row row) throws Exception {
-        List<String> needs = List.of(row.needs().split(" "));
-        check(row, new HashSet<>(needs), true);
-        for (String missing : needs) {
-            Set<String> others = new HashSet<>(needs);
-            others.remove(missing);
-            check(row, others, false);
+        for (Set<String> granted : grants(row)) {
+            grant(granted);
+            check(row, granted, USER, connection);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ldap", "http", "oauth2"})
+    void theSameHoldsForEachExternalBackend(String backend) throws Exception {
+        grant(EVERYTHING);
+        for (Row row : Stream.concat(rows().stream(), withoutAmqp().stream()).toList()) {
+            for (Set<String> granted : grants(row)) {
+                String secret = external.grant(backend, granted);
+                try (Connection own = connect(secret)) {
+                    check(row, granted, ExternalUsers.caller(node, secret), own);
+                }
+            }
+        }
+    }
+
+    /** All that the row needs, and then each of it left out. */
+    private static List<Set<String>> grants(Row row) {
+        Set<String> needs = Set.of(row.needs().split(" "));
+        List<Set<String>> grants = new ArrayList<>(List.of(needs));
+        for (String missing : needs) {
+            grants.add(needs.stream().filter(each -> !each.equals(missing)).collect(Collectors.toSet()));
+        }
+        return grants;
     }
 
     /** Each permission on the name is granted. Only the standby queue is open, to administrators, and takes no bindings. */
@@ -313,14 +345,16 @@ class RightsMatrixTest {
                 "PUT",
                 "/exchanges/%2F/later",
                 "{\"type\":\"x-delayed-message\",\"arguments\":{\"x-delayed-type\":\"direct\"}}");
-        grant(Set.of("configure:.*", "write:.*", "read:.*", "topic-read:.*"));
+        grant(EVERYTHING);
         try {
             expect(201, node.ask("PUT", "/queues/%2F/amq.standby", "{\"durable\":true}"));
             expect(401, node.ask("POST", "/bindings/%2F/e/topic/q/" + queue, "{}", USER));
-            assertThat(refusal(new AMQP.Queue.Bind.Builder()
-                            .queue(queue)
-                            .exchange("topic")
-                            .build()))
+            assertThat(refusal(
+                            new AMQP.Queue.Bind.Builder()
+                                    .queue(queue)
+                                    .exchange("topic")
+                                    .build(),
+                            connection))
                     .isEqualTo(AMQP.ACCESS_REFUSED);
             String move = "{\"action\":\"move\",\"destination\":\"" + queue + "\"}";
             expect(400, "is internal", node.ask("POST", "/queues/%2F/queue/moves", move, USER));
@@ -330,7 +364,9 @@ class RightsMatrixTest {
                         .as("%s: %s", each.path(), reply.body())
                         .isIn(isOpen ? List.of(200, 204) : List.of(401));
                 if (each.amqp() != null) {
-                    assertThat(refusal(each.amqp())).as("%s", each.amqp()).isEqualTo(isOpen ? 0 : AMQP.ACCESS_REFUSED);
+                    assertThat(refusal(each.amqp(), connection))
+                            .as("%s", each.amqp())
+                            .isEqualTo(isOpen ? 0 : AMQP.ACCESS_REFUSED);
                 }
             }
         } finally {
@@ -375,25 +411,27 @@ class RightsMatrixTest {
                         new AMQP.Queue.Delete.Builder().queue(queue).build()));
     }
 
-    private static void check(Row row, Set<String> granted, boolean isAllowed) throws Exception {
+    private static void check(Row row, Set<String> granted, String caller, Connection over) throws Exception {
+        boolean isAllowed = granted.size() == row.needs().split(" ").length;
         objects();
-        grant(granted);
-        Reply reply = node.ask(row.route().split(" ")[0], row.path(), row.body(), USER);
+        Reply reply = node.ask(row.route().split(" ")[0], row.path(), row.body(), caller);
         assertThat(reply.status() < 400)
-                .as("HTTP with %s: %s %s", granted, reply.status(), reply.body())
+                .as("%s with %s: %s %s", row, granted, reply.status(), reply.body())
                 .isEqualTo(isAllowed);
         if (!isAllowed) {
             expect(401, "Access refused.", reply);
         }
         if (row.amqp() != null) {
             objects();
-            assertThat(refusal(row.amqp())).as("AMQP with %s", granted).isEqualTo(isAllowed ? 0 : AMQP.ACCESS_REFUSED);
+            assertThat(refusal(row.amqp(), over))
+                    .as("%s with %s", row.amqp(), granted)
+                    .isEqualTo(isAllowed ? 0 : AMQP.ACCESS_REFUSED);
         }
     }
 
     /** The code with which the channel is closed; 0 when the method is allowed. */
-    private static int refusal(Method method) throws IOException {
-        Channel channel = connection.createChannel();
+    private static int refusal(Method method, Connection over) throws IOException {
+        Channel channel = over.createChannel();
         try {
             if (method instanceof AMQP.Basic.Publish publish) {
                 channel.basicPublish(publish.getExchange(), publish.getRoutingKey(), null, new byte[0]);

@@ -25,7 +25,8 @@ class VhostDefinitionsTest {
         DefinitionsImage image = new PutVhost(new VhostDefinition(vhost, "", List.of()))
                 .applyTo(DefinitionsImage.EMPTY)
                 .image();
-        Snapshot snapshot = new VhostDefinitions(new PutParameter(shovel).applyTo(image).image(), vhost).snapshot();
+        Snapshot snapshot =
+                new VhostDefinitions(new PutParameter(shovel).applyTo(image).image(), vhost).snapshot();
 
         assertThat(VhostDefinitions.of(snapshot, vhost).image().parameter(vhost, "shovel", "s"))
                 .isEqualTo(shovel);

@@ -1,6 +1,5 @@
 package io.leveret.node.upgrade;
 
-import io.leveret.model.definition.Creator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;

@@ -38,8 +38,8 @@ public record Creator(UserName name, @Nullable Grant grant) {
         if (!name.equals(other.name)) {
             return false;
         }
-        return grant == null || other.grant == null
-                ? hasInternalRights() && other.hasInternalRights()
+        return (grant == null || other.grant == null)
+? hasInternalRights() && other.hasInternalRights()
                 : grant.backend().equals(other.grant.backend());
     }
 

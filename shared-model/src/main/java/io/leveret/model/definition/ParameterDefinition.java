@@ -1,6 +1,5 @@
 package io.leveret.model.definition;
 
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

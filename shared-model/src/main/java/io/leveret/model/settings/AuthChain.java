@@ -81,7 +81,8 @@ final class AuthChain {
         if (term instanceof Sequence list && list.elements().size() == 1) {
             return backend(list.elements().get(0));
         } else if (!term.isSimple()) {
-            throw new IllegalArgumentException("an entry has one backend for authentication, and one for authorisation");
+            throw new IllegalArgumentException(
+                    "an entry has one backend for authentication, and one for authorisation");
         }
         return backend(term.word());
     }

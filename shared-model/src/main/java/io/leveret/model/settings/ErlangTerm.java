@@ -1,7 +1,7 @@
 package io.leveret.model.settings;
 
-import java.util.stream.Collectors;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** A term of Erlang, as far as configuration files have them. */
 public sealed interface ErlangTerm {

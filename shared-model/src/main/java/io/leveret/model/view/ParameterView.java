@@ -1,8 +1,8 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,9 @@ public record ParameterView(
         String component,
         String name,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String author,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty("external_author") @Nullable ExternalAuthor externalAuthor)
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty("external_author") @Nullable
+        ExternalAuthor externalAuthor)
         implements Named {
     public ParameterView(Object value, String vhost, String component, String name, @Nullable String author) {
         this(value, vhost, component, name, author, null);

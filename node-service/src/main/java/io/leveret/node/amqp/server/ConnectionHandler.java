@@ -1,7 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ConnectionMethod;
@@ -40,6 +38,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,8 @@
 package io.leveret.node.bridge.federation;
 
-import io.leveret.model.definition.Creator;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyKeys;

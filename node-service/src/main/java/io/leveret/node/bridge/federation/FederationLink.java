@@ -1,10 +1,9 @@
 package io.leveret.node.bridge.federation;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BridgePlan;
 import io.leveret.node.bridge.BridgeRights;

@@ -1,7 +1,6 @@
 package io.leveret.node.bridge.federation;
 
 import io.leveret.model.definition.Creator;
-import io.leveret.model.UserName;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BrokerAddress;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.leveret.node.bridge.migration;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
-import io.leveret.model.UserName;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.BridgePlan;

@@ -1,8 +1,7 @@
 package io.leveret.node.bridge.shovel;
 
-import io.leveret.model.definition.Creator;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.node.bridge.AckMode;
 import io.leveret.node.bridge.ApiAddress;
 import io.leveret.node.bridge.BridgePlan;

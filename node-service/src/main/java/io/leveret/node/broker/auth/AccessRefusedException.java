@@ -1,9 +1,9 @@
 package io.leveret.node.broker.auth;
 
-import org.jspecify.annotations.Nullable;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.Replication;
+import org.jspecify.annotations.Nullable;
 
 /** A user lacks a permission. {@code getMessage()} is the sentence after the name of AMQP's reply code 403. */
 public final class AccessRefusedException extends RuntimeException {

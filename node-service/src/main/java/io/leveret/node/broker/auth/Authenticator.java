@@ -103,7 +103,9 @@ public final class Authenticator implements AutoCloseable {
                 verdict.steps().stream().anyMatch(each -> each.result().equals(InternalBackend.WRONG_PASSWORD));
         if (login != null) {
             // A token or a namesake must not exempt the name of an internal user from the throttle.
-            if (login.hasInternalRights() ? !login.link().authn().equals(AuthBackend.OAUTH2) : !isInternalName(attempt.user())) {
+            if (login.hasInternalRights()
+                    ? !login.link().authn().equals(AuthBackend.OAUTH2)
+                    : !isInternalName(attempt.user())) {
                 throttle.succeeded(attempt.user(), attempt.from());
             }
             return login;
@@ -114,9 +116,8 @@ public final class Authenticator implements AutoCloseable {
                 .findFirst()
                 .orElse(null);
         // An outage must not let somebody guess the passwords of internal users freely.
-        if (outage == null
-                || isWrongForInternal) {
- throttle.failed(attempt.user(), attempt.from(), clock.nanoTime());
+        if (outage == null || isWrongForInternal) {
+            throttle.failed(attempt.user(), attempt.from(), clock.nanoTime());
         }
         if (outage != null) {
             throw outage;

@@ -1,12 +1,12 @@
 package io.leveret.node.broker.auth;
 
-import java.nio.charset.StandardCharsets;
 import io.leveret.model.Causes;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.Credentials;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An external backend with what all of them need: a timeout, shared requests, the cache, and a circuit breaker. Only a
- * failed probe opens the breaker, so that one user's odd request cannot lock out the others. Any thread.
+ * An external backend with what all of them need: a timeout, shared requests, the cache, and a circuit breaker. Only a probe
+ * that fails slowly opens the breaker. So neither one user's odd request nor a service that dislikes probes locks anybody out. Any thread.
  */
 public final class GuardedBackend implements AuthBackend {
     /** Passed as notes, it lets a request be shared and cached. Any other one reaches the backend itself. */
@@ -44,6 +44,7 @@ public final class GuardedBackend implements AuthBackend {
     private volatile @Nullable BackendUnavailableException outage;
     private volatile @Nullable Failure lastFailure;
     private volatile long probedAtNanos;
+    private volatile boolean isProbeSlow;
     private volatile boolean isClosed;
 
     private record LoginKey(boolean isAuthentication, String userDigest, String passwordDigest) {}
@@ -104,7 +105,10 @@ public final class GuardedBackend implements AuthBackend {
         }
         return request(
                 logins,
-                new LoginKey(isAuthentication, ControlSignature.digest(user.getBytes(StandardCharsets.UTF_8)), password == null ? "" : ControlSignature.digest(password)),
+                new LoginKey(
+                        isAuthentication,
+                        ControlSignature.digest(user.getBytes(StandardCharsets.UTF_8)),
+                        password == null ? "" : ControlSignature.digest(password)),
                 notes,
                 () -> isAuthentication
                         ? backend.authenticate(user, password, notes)
@@ -130,7 +134,7 @@ public final class GuardedBackend implements AuthBackend {
             return timed(call);
         }
         return shared.get(key, () -> {
-            BackendUnavailableException down = backend.worksOffline() ? null : outage;
+            BackendUnavailableException down = backend.worksOffline() || !isProbeSlow ? null : outage;
             requests.increment();
             return (down == null ? timed(call) : CompletableFuture.<V>failedFuture(down))
                     .whenComplete((answer, thrown) -> {
@@ -171,6 +175,7 @@ public final class GuardedBackend implements AuthBackend {
         } else if (before == null && now != null && !isClosed) {
             LOG.warn("{}", now.getMessage());
         }
+        isProbeSlow = clock.nanoTime() - probedAtNanos >= TICK_NANOS / 2;
         outage = now;
         return now == null;
     }

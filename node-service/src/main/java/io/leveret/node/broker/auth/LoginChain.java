@@ -83,9 +83,7 @@ public final class LoginChain {
                         return done(null);
                     }
                     Account who = proven.account();
-                    return link.authn().equals(link.authz())
-                            ? done(login(link, who, who))
-                            : authorize(link, who);
+                    return link.authn().equals(link.authz()) ? done(login(link, who, who)) : authorize(link, who);
                 });
     }
 

@@ -1,17 +1,13 @@
 package io.leveret.node.broker.auth;
 
 import io.leveret.model.ExchangeName;
-import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
-import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.node.broker.definitions.Definitions;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.Replication;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,10 +1,8 @@
 package io.leveret.node.broker.auth;
 
 import io.leveret.model.UserName;
-import io.leveret.model.VhostName;
 import io.leveret.model.definition.Creator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,25 +1,24 @@
 package io.leveret.node.broker.auth;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import io.leveret.model.definition.Creator;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
-import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.Replication;
-import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
+import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.UserDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Replication;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -266,7 +265,10 @@ public final class UserRights {
             return;
         }
         Question question = Question.topic(exchange.vhost(), exchange.value(), permission, key);
-        if (who.asked() != null && image().exchange(exchange) == null && awaited.size() < AWAITED_MAX && awaited.add(exchange)) {
+        if (who.asked() != null
+                && image().exchange(exchange) == null
+                && awaited.size() < AWAITED_MAX
+                && awaited.add(exchange)) {
             // Another node may have declared it just now, with a type that has no topics.
             await(new AnswerPendingException(
                     permissions.definitions().upToDate().<Void>handle((image, thrown) -> null)));
@@ -322,7 +324,9 @@ public final class UserRights {
                     && !who.login().isInternal()
                     && image().exchange(new ExchangeName(question.vhost(), question.name())) == null;
             throw refusal(
-                    who, question.shown(), isMissing ? "the exchange does not exist" : who.rights().missing(question));
+                    who,
+                    question.shown(),
+                    isMissing ? "the exchange does not exist" : who.rights().missing(question));
         }
     }
 

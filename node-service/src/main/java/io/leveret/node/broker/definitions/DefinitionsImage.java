@@ -1,12 +1,12 @@
 package io.leveret.node.broker.definitions;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;

@@ -1,9 +1,9 @@
 package io.leveret.node.broker.definitions;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteGlobalParameter;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteParameter;

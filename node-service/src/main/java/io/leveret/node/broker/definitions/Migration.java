@@ -1,7 +1,6 @@
 package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.Creator;
-import io.leveret.model.UserName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

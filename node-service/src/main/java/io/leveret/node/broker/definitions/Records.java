@@ -1,6 +1,5 @@
 package io.leveret.node.broker.definitions;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
@@ -10,6 +9,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;

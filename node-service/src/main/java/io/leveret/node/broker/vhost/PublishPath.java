@@ -138,7 +138,9 @@ public final class PublishPath {
         }
         MessageProperties properties = MessageProperties.of(message);
         String claimed = properties.text(Property.USER_ID);
-        String onlyUserId = claimed != null && way.has(Rule.USER_ID) ? requireNonNull(author).rights.onlyUserId() : null;
+        String onlyUserId = claimed != null && way.has(Rule.USER_ID)
+                ? requireNonNull(author).rights.onlyUserId()
+                : null;
         if (onlyUserId != null && !onlyUserId.equals(claimed)) {
             refuse("user_id property set to '" + claimed + "' but authenticated user was '" + onlyUserId + "'");
         }

@@ -1,10 +1,9 @@
 package io.leveret.node.control.definitions;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.RabbitMq;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.QueueDefinition;

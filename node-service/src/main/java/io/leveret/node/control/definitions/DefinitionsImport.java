@@ -1,6 +1,5 @@
 package io.leveret.node.control.definitions;
 
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.model.NodeName;
 import io.leveret.model.UserName;
 import io.leveret.model.view.ImportReport;
@@ -10,6 +9,7 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.definitions.ImportPlan.Step;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;

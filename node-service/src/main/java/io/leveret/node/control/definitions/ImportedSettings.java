@@ -1,15 +1,15 @@
 package io.leveret.node.control.definitions;
 
-import io.leveret.node.cluster.metadata.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
-import io.leveret.model.definition.Creator;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.ReservedNames;
+import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.ParameterResource;
 import io.leveret.node.control.resource.PolicyResource;

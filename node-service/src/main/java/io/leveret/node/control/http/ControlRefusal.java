@@ -1,7 +1,7 @@
 package io.leveret.node.control.http;
 
-import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.BackendUnavailableException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.leveret.node.control.http;
 
-import io.leveret.node.broker.auth.Login;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.auth.Login;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

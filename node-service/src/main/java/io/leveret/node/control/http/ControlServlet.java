@@ -1,12 +1,11 @@
 package io.leveret.node.control.http;
 
-import io.leveret.node.broker.auth.Login;
-import io.leveret.model.UserName;
 import io.leveret.model.control.ApiError;
 import io.leveret.model.control.ControlSignature;
 import io.leveret.model.control.ControlVersion;
 import io.leveret.model.control.Receivers;
 import io.leveret.model.timeline.TimelineEntry;
+import io.leveret.node.broker.auth.Login;
 import io.leveret.node.runtime.HeapShare;
 import io.leveret.node.runtime.MessagePool;
 import jakarta.servlet.http.HttpServlet;

@@ -1,10 +1,10 @@
 package io.leveret.node.control.migration;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.MigrationFinding;
@@ -175,7 +175,8 @@ public final class MigrationResource {
 
     /** The links go on with the rights of the request's user. */
     private void store(ControlRequest request, Migration migration) {
-        resources.change(new DefinitionChange.SetMigration(migration.by(resources.creator(request, rights -> List.of()))));
+        resources.change(
+                new DefinitionChange.SetMigration(migration.by(resources.creator(request, rights -> List.of()))));
     }
 
     private Answer start(ControlRequest request) {

@@ -97,8 +97,9 @@ record LoginExplainer(ControlScope scope, Map<String, String> query) {
 
     private Access access(Login login, Question question) {
         List<String> notes = new CopyOnWriteArrayList<>();
-        String outcome = Await.result(
-                scope.authenticator().explain(login, question, notes::add).handle((isAllowed, thrown) -> {
+        String outcome = Await.result(scope.authenticator()
+                .explain(login, question, notes::add)
+                .handle((isAllowed, thrown) -> {
                     if (thrown == null) {
                         return isAllowed ? ALLOWED : REFUSED;
                     }

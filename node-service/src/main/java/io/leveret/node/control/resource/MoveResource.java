@@ -1,19 +1,18 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.node.broker.auth.Login;
-import io.leveret.node.broker.auth.AnswerPendingException;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
-import io.leveret.model.UserName;
 import io.leveret.model.Values;
 import io.leveret.model.control.MoveRequest;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.MoveView;
 import io.leveret.node.broker.auth.AccessRefusedException;
+import io.leveret.node.broker.auth.AnswerPendingException;
+import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -84,14 +83,19 @@ public final class MoveResource {
             throw ControlRefusal.badRequest(fault);
         }
         String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "moves")
-                + (author == null ? "" : "?" + AUTHOR + "=" + PercentEncoding.encode(resources.tickets().caller(author)));
+                + (author == null
+                        ? ""
+                        : "?" + AUTHOR + "="
+                                + PercentEncoding.encode(resources.tickets().caller(author)));
         return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked, author));
     }
 
     /** A node hands a request over as the operator, and names the user in the query. */
     private @Nullable Login author(ControlRequest request) {
         String named = request.query().get(AUTHOR);
-        return request.login() != null || named == null ? request.login() : resources.tickets().login(named);
+        return request.login() != null || named == null
+                ? request.login()
+                : resources.tickets().login(named);
     }
 
     private static void checkRights(UserRights rights, QueueName source, MoveRequest asked) {
@@ -154,7 +158,9 @@ public final class MoveResource {
 
     private Answer startHere(QueuePlacement queue, MoveRequest asked, @Nullable Login author) {
         ControlScope scope = resources.scope();
-        UserRights rights = author == null ? resources.rightsOf(null) : scope.authenticator().rightsOf(author);
+        UserRights rights = author == null
+                ? resources.rightsOf(null)
+                : scope.authenticator().rightsOf(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
         QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NOBODY));
         long ready = Await.result(source.counts()).ready();

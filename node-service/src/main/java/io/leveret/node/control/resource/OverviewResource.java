@@ -1,8 +1,6 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.node.broker.auth.UserRights;
 import io.leveret.model.RabbitMq;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.CounterSet;
@@ -10,6 +8,7 @@ import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import io.leveret.model.view.OverviewView;
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -74,7 +73,8 @@ public final class OverviewResource {
                 request, Part.QUEUES, Part.BY_VHOST, Part.CONNECTIONS, Part.CHANNELS, Part.NODE);
         List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, ofVhosts(all, own, image, request));
         Set<String> names = own.stream().map(VhostName::value).collect(Collectors.toSet());
-        return Answer.of(overview(image, own, Totals.seenBy(request.author(), names::contains, reports), reports, isPlain));
+        return Answer.of(
+                overview(image, own, Totals.seenBy(request.author(), names::contains, reports), reports, isPlain));
     }
 
     /** Samples are computed queue by queue. A page asks for them at each refresh, so it gets none for too many queues. */

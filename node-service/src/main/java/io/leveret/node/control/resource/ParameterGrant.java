@@ -1,7 +1,5 @@
 package io.leveret.node.control.resource;
 
-import org.jspecify.annotations.Nullable;
-import io.leveret.node.broker.auth.StoredRights;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -13,6 +11,7 @@ import io.leveret.node.broker.auth.Permission;
 import io.leveret.node.broker.auth.Question;
 import io.leveret.node.broker.auth.Scope;
 import io.leveret.node.broker.auth.Scope.Glob;
+import io.leveret.node.broker.auth.StoredRights;
 import io.leveret.node.broker.auth.UserRights;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scopes to store with the parameter of an external user, whose backend cannot be asked later. They are those that hold
@@ -108,7 +108,8 @@ final class ParameterGrant {
                 && permission != Permission.CONFIGURE
                 && !exchange.isEmpty()
                 && !addIfAllowed(Question.topic(vhost, exchange, permission, ALL_KEYS), name, Glob.ANY)) {
-            keys.forEach(key -> addIfAllowed(Question.topic(vhost, exchange, permission, key), name, Glob.literal(key)));
+            keys.forEach(
+                    key -> addIfAllowed(Question.topic(vhost, exchange, permission, key), name, Glob.literal(key)));
         }
     }
 
@@ -116,7 +117,8 @@ final class ParameterGrant {
         if (!rights.allows(question)) {
             return false;
         }
-        Scope scope = new Scope(question.permission(), Glob.literal(question.vhost().value()), name, key);
+        Scope scope =
+                new Scope(question.permission(), Glob.literal(question.vhost().value()), name, key);
         return scopes.add(StoredRights.onlyFor(question.kind(), scope));
     }
 }

@@ -1,9 +1,8 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.definition.Creator;
 import io.leveret.model.ShortString;
-import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
 import io.leveret.model.view.NamedView;

@@ -1,14 +1,13 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.definition.Creator;
-import io.leveret.node.broker.auth.UserRights;
-import io.leveret.model.UserName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.bridge.BridgeRights;
 import io.leveret.node.bridge.federation.UpstreamReader;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.Permissions;
+import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.FirstDefinitions;
 import io.leveret.node.control.http.ControlRefusal;

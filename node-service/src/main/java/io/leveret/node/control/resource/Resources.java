@@ -1,12 +1,9 @@
 package io.leveret.node.control.resource;
 
-import io.leveret.model.definition.Creator;
-import io.leveret.node.broker.auth.Login;
-import io.leveret.node.control.http.Tickets;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.Creator;
+import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.auth.UserRights;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Outcome;
@@ -19,11 +16,14 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.PeerControl;
+import io.leveret.node.control.http.Tickets;
 import io.leveret.node.control.scope.ControlScope;
 import io.leveret.node.control.scope.DiscoveryClient;
 import io.leveret.node.control.scope.NodeControl;
 import io.leveret.node.control.view.ClusterView;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The parts that all resources share: the running broker, and methods to change definitions. */
 public final class Resources {

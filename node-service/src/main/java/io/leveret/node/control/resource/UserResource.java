@@ -1,27 +1,17 @@
 package io.leveret.node.control.resource;
 
 import io.leveret.model.UserName;
-import io.leveret.model.VhostName;
-import io.leveret.model.control.AuthenticatedUser;
-import io.leveret.model.control.Credentials;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.UserLimitsView;
 import io.leveret.model.view.UserView;
-import io.leveret.node.broker.auth.Authenticator;
-import io.leveret.node.broker.auth.Login;
-import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.control.http.Answer;
-import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlRefusal;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.runtime.Randomness;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

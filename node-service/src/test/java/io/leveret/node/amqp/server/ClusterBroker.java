@@ -1,6 +1,5 @@
 package io.leveret.node.amqp.server;
 
-import io.leveret.node.broker.auth.ChainSettings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leveret.model.NodeName;
@@ -11,6 +10,7 @@ import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.auth.ChainSettings;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.auth.UsageElsewhere;
@@ -126,7 +126,12 @@ final class ClusterBroker implements AutoCloseable {
                     new BrokerServices(
                             new VirtualHosts(new VhostServices(
                                     store, queues, loops.next(), randomness, TestPublishing.with(replies))),
-                            new Authenticator(new Permissions(store), Runnable::run, ChainSettings.internal(Set.of()), clock, loops.next()),
+                            new Authenticator(
+                                    new Permissions(store),
+                                    Runnable::run,
+                                    ChainSettings.internal(Set.of()),
+                                    clock,
+                                    loops.next()),
                             new Permissions(store),
                             UsageElsewhere.NOWHERE,
                             new MessagePool(HeapShare.MESSAGES::bytes),

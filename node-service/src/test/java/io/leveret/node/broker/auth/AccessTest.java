@@ -53,11 +53,15 @@ class AccessTest {
     }
 
     private boolean allows(UserName user, Permission permission, QueueName queue) {
-        return permissions.rights(user).known(Question.resource(Question.Kind.QUEUE, queue.vhost(), queue.value(), permission));
+        return permissions
+                .rights(user)
+                .known(Question.resource(Question.Kind.QUEUE, queue.vhost(), queue.value(), permission));
     }
 
     private boolean allows(UserName user, Permission permission, ExchangeName name) {
-        return permissions.rights(user).known(Question.resource(Question.Kind.EXCHANGE, name.vhost(), name.value(), permission));
+        return permissions
+                .rights(user)
+                .known(Question.resource(Question.Kind.EXCHANGE, name.vhost(), name.value(), permission));
     }
 
     private Login logIn(String user, String password, InetAddress from) {
@@ -121,18 +125,13 @@ class AccessTest {
     @Test
     void patternsMatchAnywhereAndAnEmptyOneAllowsNothing() {
         assertThat(permissions.mayEnter(RO, ROOT)).isFalse();
-        assertThat(allows(RO, Permission.READ, QueueName.of("/", "q")))
-                .isFalse();
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "q"))).isFalse();
         permit("", "^amq\\.default$", "q");
         assertThat(permissions.mayEnter(RO, ROOT)).isTrue();
-        assertThat(allows(RO, Permission.READ, QueueName.of("/", "a-q-z")))
-                .isTrue();
-        assertThat(allows(RO, Permission.READ, QueueName.of("/", "other")))
-                .isFalse();
-        assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q")))
-                .isFalse();
-        assertThat(allows(RO, Permission.WRITE, ExchangeName.of("/", "")))
-                .isTrue();
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "a-q-z"))).isTrue();
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "other"))).isFalse();
+        assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q"))).isFalse();
+        assertThat(allows(RO, Permission.WRITE, ExchangeName.of("/", ""))).isTrue();
         assertThat(allows(RO, Permission.WRITE, ExchangeName.of("/", "amq.fanout")))
                 .isFalse();
     }
@@ -140,27 +139,21 @@ class AccessTest {
     @Test
     void aChangedPermissionCountsAtOnce() {
         permit("", "", ".*");
-        assertThat(allows(RO, Permission.WRITE, QueueName.of("/", "q")))
-                .isFalse();
+        assertThat(allows(RO, Permission.WRITE, QueueName.of("/", "q"))).isFalse();
         permit("(", ".*", ".*");
-        assertThat(allows(RO, Permission.WRITE, QueueName.of("/", "q")))
-                .isTrue();
-        assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q")))
-                .isFalse();
+        assertThat(allows(RO, Permission.WRITE, QueueName.of("/", "q"))).isTrue();
+        assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q"))).isFalse();
         definitions.agree(new DefinitionChange.DeletePermission(RO, ROOT));
-        assertThat(allows(RO, Permission.READ, QueueName.of("/", "q")))
-                .isFalse();
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "q"))).isFalse();
     }
 
     @Test
     void theCacheOfAnswersIsBounded() {
         permit("", "", "^q");
         for (int i = 0; i < 3000; i++) {
-            assertThat(allows(RO, Permission.READ, QueueName.of("/", "q" + i)))
-                    .isTrue();
+            assertThat(allows(RO, Permission.READ, QueueName.of("/", "q" + i))).isTrue();
         }
-        assertThat(allows(RO, Permission.READ, QueueName.of("/", "x")))
-                .isFalse();
+        assertThat(allows(RO, Permission.READ, QueueName.of("/", "x"))).isFalse();
     }
 
     @Test
@@ -217,12 +210,14 @@ class AccessTest {
     void aWrongPasswordIsHashedOnce() {
         AtomicInteger tasks = new AtomicInteger();
         Authenticator counting = new Authenticator(
- permissions,
+                permissions,
                 task -> {
                     tasks.incrementAndGet();
                     task.run();
                 },
-                ChainSettings.internal(Set.of()), clock, clock);
+                ChainSettings.internal(Set.of()),
+                clock,
+                clock);
         assertThat(counting.logIn("ro", new byte[] {1}, HERE)
                         .toCompletableFuture()
                         .join())
@@ -257,11 +252,13 @@ class AccessTest {
     @Test
     void tooManyConcurrentLoginsFailTheStageInsteadOfThrowing() {
         Authenticator busy = new Authenticator(
- permissions,
+                permissions,
                 task -> {
                     throw new RejectedExecutionException();
                 },
-                ChainSettings.internal(Set.of()), clock, clock);
+                ChainSettings.internal(Set.of()),
+                clock,
+                clock);
         assertThat(busy.logIn("ro", new byte[] {1}, HERE).toCompletableFuture())
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()

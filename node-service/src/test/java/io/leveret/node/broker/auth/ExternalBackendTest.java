@@ -1,8 +1,8 @@
 package io.leveret.node.broker.auth;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.QueueName;
@@ -43,6 +43,7 @@ class ExternalBackendTest {
         private boolean allows = true;
         private int requests;
         private RuntimeException bug;
+        private boolean refusesProbes;
 
         private <T> CompletionStage<T> answer(Supplier<T> answer) {
             CompletableFuture<T> stage = new CompletableFuture<>();
@@ -94,7 +95,9 @@ class ExternalBackendTest {
 
         @Override
         public CompletionStage<Void> probe() {
-            return answer(() -> null);
+            return refusesProbes
+                    ? CompletableFuture.failedFuture(new BackendUnavailableException(LDAP, "no probes"))
+                    : answer(() -> null);
         }
 
         @Override
@@ -240,6 +243,14 @@ class ExternalBackendTest {
         directory.bug = null;
         assertThat(logIn("bob", "ldap").getNow(null)).isNotNull();
         assertThat(fault()).isNull();
+    }
+
+    @Test
+    void aServiceThatOnlyFailsItsProbesStillGetsLogins() {
+        directory.refusesProbes = true;
+        start(false, "ldap");
+        assertThat(fault()).isEqualTo("no probes");
+        assertThat(logIn("bob", "ldap").getNow(null)).isNotNull();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.leveret.node.broker.definitions;
 
-import io.leveret.model.definition.Creator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Destination;
 import io.leveret.model.definition.BindingDefinition.Kind;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
@@ -70,7 +70,8 @@ class CodecTest {
                 new DefinitionChange.PutTopicPermission(new TopicPermissionDefinition(U, V, "amq.topic", "w", "r")),
                 new DefinitionChange.PutPolicy(policy),
                 new DefinitionChange.PutOperatorPolicy(policy),
-                new DefinitionChange.PutParameter(new ParameterDefinition(V, "shovel", "s", TABLE, new Creator(new UserName("u")))),
+                new DefinitionChange.PutParameter(
+                        new ParameterDefinition(V, "shovel", "s", TABLE, new Creator(new UserName("u")))),
                 new DefinitionChange.PutGlobalParameter(DefinitionsImage.CLUSTER_NAME, "rabbit@home"),
                 new DefinitionChange.DeclareExchange(new ExchangeDefinition(X, "topic", true, false, true, TABLE)),
                 new DefinitionChange.DeclareQueue(new QueueDefinition(Q, true, false, true, TABLE), null),

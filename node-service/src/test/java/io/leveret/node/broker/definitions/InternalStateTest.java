@@ -1,6 +1,5 @@
 package io.leveret.node.broker.definitions;
 
-import io.leveret.model.definition.Creator;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -9,6 +8,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
+import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyDefinition;
@@ -132,8 +132,8 @@ class InternalStateTest {
 
     @Test
     void theAuthorOfAMigrationIsStored() {
-        DefinitionChange change =
-                new SetMigration(new Migration("s", List.of(), true, List.of(), 1, List.of(), new Creator(new UserName("ann"))));
+        DefinitionChange change = new SetMigration(
+                new Migration("s", List.of(), true, List.of(), 1, List.of(), new Creator(new UserName("ann"))));
         assertThat(change(hex(change))).isEqualTo(change);
     }
 
