@@ -39,7 +39,7 @@ public record Creator(UserName name, @Nullable Grant grant) {
             return false;
         }
         return (grant == null || other.grant == null)
-? hasInternalRights() && other.hasInternalRights()
+                ? hasInternalRights() && other.hasInternalRights()
                 : grant.backend().equals(other.grant.backend());
     }
 
