@@ -143,7 +143,9 @@ final class EvalVerbs {
             return tuple(atom("refused"), binary(name), string("user '~ts' - invalid credentials"), list(binary(name)));
         }
         ErlangTerm tags = atoms(List.copyOf(user.path("tags").values()));
-        ErlangTerm backend = tuple(atom("rabbit_auth_backend_internal"), atom("none"));
+        // Of two backends, the second gives the rights.
+        String authz = user.at("/external/backend").asString("internal").replaceFirst(".*\\+", "");
+        ErlangTerm backend = tuple(atom("rabbit_auth_backend_" + authz), atom("none"));
         return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));
     }
 

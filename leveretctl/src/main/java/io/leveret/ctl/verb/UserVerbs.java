@@ -153,13 +153,18 @@ final class UserVerbs {
 
     /** The user, or null for wrong credentials. If the node cannot tell, as under the login throttle, the command fails. */
     static @Nullable JsonNode authenticated(Call call, String user, String password) {
-        ObjectNode body = Texts.NODES
+        Answer answer =
+                call.client().ask("POST", "/authenticate?by=operator&with=password", credentials(user, password));
+        return answer.status() == 401 ? null : ControlClient.accepted(answer).body();
+    }
+
+    /** The login counts as one from the node's own host. */
+    static ObjectNode credentials(String user, String password) {
+        return Texts.NODES
                 .objectNode()
                 .put("username", user)
                 .put("password", password)
                 .put("peer_host", "127.0.0.1");
-        Answer answer = call.client().ask("POST", "/authenticate?by=operator", body);
-        return answer.status() == 401 ? null : ControlClient.accepted(answer).body();
     }
 
     private static void changePassword(Call call) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Verbs {
     public static final List<Verb> ALL = Stream.of(
                     AlarmVerbs.all(),
+                    AuthBackendVerbs.all(),
                     BackupVerbs.all(),
                     ConnectionVerbs.all(),
                     DefinitionVerbs.all(),

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EvalVerbsTest extends CtlTest {
-    private static final String LOGIN = "POST /authenticate?by=operator";
+    private static final String LOGIN = "POST /authenticate?by=operator&with=password";
 
     private Run checkLikePuppet(String password) {
         return run(
@@ -23,6 +23,9 @@ class EvalVerbsTest extends CtlTest {
         assertThat(checkLikePuppet("right"))
                 .isEqualTo(new Run(
                         0, "{ok,{user,<<\"ann\">>,[monitoring,'Ops'],[{rabbit_auth_backend_internal,none}]}}\n", ""));
+
+        answers.put(LOGIN, "200 {\"tags\":[],\"external\":{\"backend\":\"http+ldap\"}}");
+        assertThat(checkLikePuppet("right").out()).contains("{rabbit_auth_backend_ldap,none}");
 
         answers.put(LOGIN, "401 {\"error\":\"not_authorised\"}");
         assertThat(checkLikePuppet("wrong"))

@@ -1,0 +1,76 @@
+package io.leveret.ctl.command;
+
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.model.Causes;
+import io.leveret.model.control.Credentials;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+
+/** Reads a password or a token from standard input. A terminal does not echo it. */
+public final class SecretInput {
+    private static final String PROMPT = "Password or token: ";
+
+    private SecretInput() {}
+
+    /** @param err shows the prompt if standard output is no terminal */
+    @SuppressWarnings("SystemConsoleNull") // it is null on Java 17 and 25
+    public static String read(PrintStream err) {
+        Console console = System.console();
+        if (console != null) {
+            char[] typed = console.readPassword(PROMPT);
+            if (typed == null) {
+                throw missing();
+            }
+            return new String(typed);
+        }
+        // Java has no console when the output goes to a pipe, although the input may still be a terminal.
+        if (!stty("-echo")) {
+            return line();
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stty("echo")));
+        err.print(PROMPT);
+        String line = line();
+        err.println();
+        return line;
+    }
+
+    /** False if standard input is no terminal. */
+    private static boolean stty(String setting) {
+        try {
+            Process stty = new ProcessBuilder("stty", setting)
+                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            return stty.onExit().join().exitValue() == 0;
+        } catch (IOException noSuchProgram) {
+            return false;
+        }
+    }
+
+    private static String line() {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        try {
+            int next = System.in.read();
+            if (next < 0) {
+                throw missing();
+            }
+            for (; next >= 0 && next != '\n'; next = System.in.read()) {
+                if (line.size() == Credentials.SECRET_BYTES_MAX) {
+                    throw CtlFailure.error(
+                            CtlFailure.USAGE,
+                            "The password or token exceeds the limit of " + Credentials.SECRET_BYTES_MAX + " bytes");
+                }
+                line.write(next);
+            }
+        } catch (IOException e) {
+            throw CtlFailure.error(CtlFailure.SOFTWARE, Causes.cannotRead("standard input", e));
+        }
+        return line.toString(StandardCharsets.UTF_8).replaceFirst("\r$", "");
+    }
+
+    private static CtlFailure missing() {
+        return CtlFailure.error(CtlFailure.USAGE, "Standard input is empty. Give the password or the token there");
+    }
+}

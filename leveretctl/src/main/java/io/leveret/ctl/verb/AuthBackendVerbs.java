@@ -1,0 +1,149 @@
+package io.leveret.ctl.verb;
+
+import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlFailure;
+import io.leveret.ctl.client.UsageFailure;
+import io.leveret.ctl.command.Call;
+import io.leveret.ctl.command.Group;
+import io.leveret.ctl.command.Option;
+import io.leveret.ctl.command.SecretInput;
+import io.leveret.ctl.command.Texts;
+import io.leveret.ctl.command.Verb;
+import io.leveret.model.PercentEncoding;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Commands that ask the authentication backends: what they make of a login, and whether they work. */
+final class AuthBackendVerbs {
+    private static final String QUEUE = "queue";
+    private static final String EXCHANGE = "exchange";
+    private static final String ROUTING_KEY = "routing-key";
+    private static final String OUTCOME = "outcome";
+
+    private AuthBackendVerbs() {}
+
+    static List<Verb> all() {
+        return List.of(
+                Verb.of(
+                                "explain_login",
+                                Group.USERS,
+                                "Shows how the authentication backends decide on a login, and the rights that result."
+                                        + " Reads the password or token from standard input. A token needs no user name",
+                                AuthBackendVerbs::explain)
+                        .withArguments("[<username>]", 0, 1)
+                        .withOptions(
+                                Option.value("--vhost", "<vhost>", "Checks only this virtual host")
+                                        .or("-p"),
+                                Option.value("--queue", "<queue>", "Also checks the permissions on this queue"),
+                                Option.value("--exchange", "<exchange>", "Also checks those on this exchange"),
+                                Option.value("--routing-key", "<key>", "Also checks this topic at the exchange")),
+                Verb.of(
+                                "check_auth_backends",
+                                Group.MONITORING,
+                                "Health check that the node can use its LDAP, OAuth 2 and HTTP backends",
+                                AuthBackendVerbs::check)
+                        .withOptions(Option.flag("--all-nodes", "Checks every running node")));
+    }
+
+    private static void explain(Call call) {
+        String path = "/explain-login" + query(call);
+        // Nobody should type a password for a node that is down.
+        call.client().get("/node");
+        String user = call.arguments().isEmpty() ? "" : call.argument(0);
+        ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(call.err()));
+        JsonNode explanation = ControlClient.accepted(call.client().ask("POST", path, credentials))
+                .body();
+        if (call.isJson()) {
+            call.print(explanation);
+        } else {
+            call.say("Explaining a login on node " + call.node() + " ...");
+            print(call, explanation);
+        }
+        boolean isAccepted = explanation.hasNonNull("user");
+        if (hasOutage(isAccepted ? explanation.path("user").path("access") : explanation.path("steps"))) {
+            throw CtlFailure.error(CtlFailure.UNAVAILABLE, "An authentication backend is unavailable");
+        } else if (!isAccepted) {
+            throw CtlFailure.error(CtlFailure.DATA, "The login is refused");
+        }
+    }
+
+    private static String query(Call call) {
+        if (call.has(ROUTING_KEY) && !call.has(EXCHANGE)) {
+            throw UsageFailure.badArgument("--routing-key needs --exchange");
+        }
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        if (call.has("vhost") || call.has(QUEUE) || call.has(EXCHANGE)) {
+            query.add("vhost=" + PercentEncoding.encode(call.vhost()));
+        }
+        for (String name : List.of(QUEUE, EXCHANGE, ROUTING_KEY)) {
+            String value = call.option(name);
+            if (value != null) {
+                query.add(name + "=" + PercentEncoding.encode(value));
+            }
+        }
+        return query.toString();
+    }
+
+    private static boolean hasOutage(JsonNode answers) {
+        return answers.values().stream().anyMatch(each -> text(each, OUTCOME).equals("unavailable"));
+    }
+
+    private static void print(Call call, JsonNode explanation) {
+        for (JsonNode step : explanation.path("steps")) {
+            printOutcome(call, text(step, "backend") + " (" + text(step, "role") + ")", step);
+        }
+        JsonNode user = explanation.path("user");
+        if (!user.isObject()) {
+            return;
+        }
+        String tags = user.path("tags").values().stream().map(Texts::plain).collect(Collectors.joining(", "));
+        JsonNode expiry = user.path("expires_at");
+        call.print("");
+        call.print("User: " + text(user, "name"));
+        call.print("Backend: " + text(user, "backend"));
+        call.print("Tags: " + (tags.isEmpty() ? "(none)" : tags));
+        call.print("Expires: "
+                + (expiry.isNumber()
+                        ? Instant.ofEpochMilli(expiry.asLong()).truncatedTo(ChronoUnit.SECONDS)
+                        : "never"));
+        call.print("");
+        user.path("access").forEach(each -> printOutcome(call, text(each, "subject"), each));
+    }
+
+    private static void printOutcome(Call call, String subject, JsonNode answer) {
+        printLine(call, subject + ": " + text(answer, OUTCOME));
+        answer.path("notes").forEach(note -> printLine(call, "  " + note.asString("")));
+    }
+
+    /** A line break in a group or a scope must not look like a line of the explanation. */
+    private static void printLine(Call call, String line) {
+        call.client().names().add(line);
+        call.print(line);
+    }
+
+    private static void check(Call call) {
+        boolean isAll = call.has("all-nodes");
+        JsonNode backends = call.client().get(isAll ? "/auth-backends" : "/node/auth-backends");
+        call.say("Checking the authentication backends of " + (isAll ? "all nodes" : "node " + call.node()) + " ...");
+        String lines = backends.values().stream().map(AuthBackendVerbs::state).collect(Collectors.joining("\n"));
+        ObjectNode findings = HealthVerbs.result(call).set("backends", backends);
+        if (backends.values().stream().anyMatch(each -> each.hasNonNull("fault"))) {
+            throw call.failedCheck("Error:\n" + lines, findings);
+        }
+        call.tell(lines.isEmpty() ? "No external authentication backend is configured" : lines, findings);
+    }
+
+    private static String state(JsonNode backend) {
+        return (backend.hasNonNull("backend") ? text(backend, "backend") + " on " : "") + text(backend, "node") + ": "
+                + (backend.hasNonNull("fault") ? text(backend, "fault") : "ok");
+    }
+
+    private static String text(JsonNode object, String member) {
+        return object.path(member).asString("");
+    }
+}
