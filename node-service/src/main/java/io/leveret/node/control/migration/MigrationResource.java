@@ -12,6 +12,7 @@ import io.leveret.model.view.MigrationReport;
 import io.leveret.model.view.MigrationView;
 import io.leveret.node.bridge.BrokerAddress;
 import io.leveret.node.bridge.BrokerAddress.InvalidAddressException;
+import io.leveret.node.bridge.migration.LoginReview;
 import io.leveret.node.bridge.migration.MigrationException;
 import io.leveret.node.bridge.migration.MigrationReview;
 import io.leveret.node.bridge.migration.Migrations;
@@ -79,17 +80,23 @@ public final class MigrationResource {
     }
 
     /** What the other cluster has. Queues and listeners are missing nodes if it was not asked. */
-    private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners) {
+    private record Found(JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> logins) {
         static Found in(JsonNode file) {
-            return new Found(file, MissingNode.getInstance(), MissingNode.getInstance());
+            return new Found(file, MissingNode.getInstance(), MissingNode.getInstance(), List.of());
         }
     }
 
-    private static Found ask(SourceClusterApi other) throws MigrationException {
+    private Found ask(SourceClusterApi other) throws MigrationException {
+        JsonNode definitions = other.get("/api/definitions");
         return new Found(
-                other.get("/api/definitions"),
+                definitions,
                 other.get("/api/queues"),
-                other.get("/api/overview").path("listeners"));
+                other.get("/api/overview").path("listeners"),
+                LoginReview.findings(
+                        definitions,
+                        other.get("/api/connections?columns=user"),
+                        other.get("/api/nodes?columns=enabled_plugins"),
+                        resources.scope().authenticator().chain()));
     }
 
     private Answer check(ControlRequest request) {
@@ -121,13 +128,14 @@ public final class MigrationResource {
         DefinitionsImport planned = plan(found.definitions);
         Map<JsonNode, String> known = planned.leftOut();
         known.putAll(faults);
-        List<MigrationFinding> findings = new MigrationReview(
+        List<MigrationFinding> findings = new ArrayList<>(found.logins);
+        findings.addAll(new MigrationReview(
                         found.definitions,
                         found.queues,
                         (kind, object) -> known.get(object),
                         planned.policyDifferences(found.queues)::get,
                         name -> image.user(new UserName(name)) != null)
-                .findings(found.listeners);
+                .findings(found.listeners));
         return new MigrationReport(
                 findings,
                 sum(found.queues, "messages"),
