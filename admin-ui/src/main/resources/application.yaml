@@ -3,6 +3,8 @@ server:
   shutdown: graceful
   # On Kubernetes, Spring would believe X-Forwarded-For from every private address. ForwardedRequests reads these headers.
   forward-headers-strategy: none
+  # For a token of 32 KiB, also as the password of Basic authentication. HeaderLimit limits the other headers.
+  max-http-request-header-size: 56KB
   servlet:
     encoding:
       force-response: true
@@ -15,6 +17,8 @@ server:
   tomcat:
     # Only the browser knows under which scheme, host and port it reaches the admin.
     use-relative-redirects: true
+    # For a login in cookies, beside the result of a form.
+    max-http-response-header-size: 16KB
     # For a message that is published from a page. LargeForms decides who may send so much, and when.
     max-http-form-post-size: 20MB
     # A refused body is read and dropped, because many clients see no answer until they have sent all of it.

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The properties of Spring that follow from the variables of Leveret. */
@@ -59,6 +60,8 @@ final class AdminProperties {
         }
         checkPort(environment.getOrDefault(PORT, ""));
         checkProxies(environment.getOrDefault(PROXIES, ""));
+        // A wrong value must stop the admin with its reason, before Spring reads it.
+        LoginConfiguration.read(variables(environment));
         String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {
             properties.put("server.ssl.bundle", "admin");
@@ -138,10 +141,10 @@ final class AdminProperties {
     }
 
     private static boolean flag(Map<String, String> environment, String name) {
-        String value = environment.getOrDefault(name, "").strip();
-        if (!value.matches("|true|false")) {
-            throw new InvalidSettingsException(List.of(name + ": " + Values.invalid("value", value, "true or false")));
-        }
-        return value.equals("true");
+        return LoginConfiguration.flag(variables(environment), name);
+    }
+
+    private static UnaryOperator<String> variables(Map<String, String> environment) {
+        return name -> environment.getOrDefault(name, "").strip();
     }
 }

@@ -20,6 +20,7 @@ class ArchitectureTest {
             .importPackages("io.leveret.admin");
     private static final List<String> FEATURES = List.of(
             "overview",
+            "login",
             "node",
             "vhost",
             "exchange",
@@ -68,7 +69,14 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackage(ROOT + "cluster")
                 .should()
-                .dependOnClassesThat(resideInAPackage("java.net.http..").or(simpleName("SignedClient")))
+                .dependOnClassesThat(simpleName("SignedClient"))
+                .check(CLASSES);
+        // The only other server that the admin talks to is the identity provider.
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(ROOT + "cluster", ROOT + "sso")
+                .should()
+                .dependOnClassesThat(resideInAPackage("java.net.http.."))
                 .check(CLASSES);
     }
 

@@ -42,10 +42,14 @@ public interface BrokerQueries {
     /** Sends a query that has a body, such as the preview of a policy. */
     <T> T ask(ControlPath path, Object body, Class<T> type);
 
-    /** Checks a name and a password; empty when they are wrong. */
-    Optional<AuthenticatedUser> authenticate(Credentials credentials);
+    /**
+     * Checks a login; empty when it is refused. Only a password needs a name.
+     *
+     * @throws AuthBackendUnavailableException when the backend cannot tell
+     */
+    Optional<AuthenticatedUser> authenticate(LoginKind kind, Credentials credentials);
 
-    /** What a user may do now; empty when there is no such user. */
+    /** What an internal user may do now; empty when there is no such user. */
     default Optional<AuthenticatedUser> rights(String user) {
         return find(ControlPath.of("users", user, "rights"), AuthenticatedUser.class);
     }

@@ -3,7 +3,7 @@ package io.leveret.admin.cluster;
 /**
  * No node accepted the request. Nothing was changed. The message lists the addresses that were tried and their errors.
  */
-public final class BrokerUnavailableException extends RuntimeException {
+public class BrokerUnavailableException extends RuntimeException {
     public BrokerUnavailableException(String message) {
         super(message);
     }

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int FAILED = 500;
+    private static final int BAD_GATEWAY = 502;
     private static final int UNAVAILABLE = 503;
     private static final int UNKNOWN = 504;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
@@ -140,14 +142,17 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     @Override
-    public Optional<AuthenticatedUser> authenticate(Credentials credentials) {
-        ControlResponse answer = send(new Call("POST", AUTHENTICATE, bytes(credentials), Map.of(), false));
+    public Optional<AuthenticatedUser> authenticate(LoginKind kind, Credentials credentials) {
+        ControlPath path = AUTHENTICATE.with("with", kind.name().toLowerCase(Locale.ROOT));
+        ControlResponse answer = send(new Call("POST", path, bytes(credentials), Map.of(), false));
         if (answer.status() == 401) {
             refuseWrongSecret(answer);
             return Optional.empty();
         }
         byte[] body = checked(answer).body();
-        return Optional.of(parsed(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE));
+        return Optional.of(parsed(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE))
+                // An older node takes every secret for a password.
+                .filter(user -> kind == LoginKind.PASSWORD || user.external() != null);
     }
 
     @Override
@@ -193,7 +198,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         try {
             ControlResponse answer = client.send(
                     ControlRequest.of(node, call.method(), call.path().target(), call.body(), timeout(call))
-                            .by(caller.name())
+                            .by(caller.credential())
                             .withHeaders(call.headers()),
                     http);
             if (answer.status() == UNAVAILABLE && isUnavailable(answer)) {
@@ -238,6 +243,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             return answer;
         }
         refuseWrongSecret(answer);
+        if (answer.status() == BAD_GATEWAY && error(answer).error().equals(AuthBackendUnavailableException.ERROR)) {
+            throw new AuthBackendUnavailableException(error(answer).reason());
+        }
         throw new BrokerRefusedException(
                 answer.status(), error(answer), text(answer), answer.uri().getRawPath());
     }

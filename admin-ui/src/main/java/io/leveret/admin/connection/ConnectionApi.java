@@ -69,7 +69,7 @@ class ConnectionApi {
             @RequestHeader(name = "X-Reason", defaultValue = "Closed via management plugin") String reason,
             HttpServletRequest request,
             SignedInUser user) {
-        if (!user.isAdministrator() && !user.name().equals(name)) {
+        if (!user.isAdministrator() && !user.owns(name)) {
             throw ApiAccess.denied("User not authorised to access object");
         }
         visible(request, user).stream()
@@ -100,7 +100,7 @@ class ConnectionApi {
             @RequestHeader(name = "X-Reason", defaultValue = "Closed via management plugin") String reason,
             SignedInUser user) {
         ConnectionView connection = own(ControlPath.of("connections", name), user);
-        if (!user.isAdministrator() && !user.name().equals(connection.user())) {
+        if (!user.isAdministrator() && !user.owns(connection.user())) {
             throw ApiAccess.denied("User not authorised to access object");
         }
         return ApiResponses.of(commands.apply(ConnectionMutations.close(connection, reason)));

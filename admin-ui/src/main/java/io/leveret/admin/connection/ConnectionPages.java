@@ -55,7 +55,7 @@ class ConnectionPages {
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
         ConnectionView connection = queries.get(ControlPath.of("connections", close), ConnectionView.class);
-        if (!connection.user().equals(frame.user().name())) {
+        if (!frame.user().owns(connection.user())) {
             NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
         }
         Confirmation.of(

@@ -75,7 +75,7 @@ class DetailPages {
     }
 
     private static void unlessOwn(PageFrame frame, String user) {
-        if (!frame.user().name().equals(user)) {
+        if (!frame.user().owns(user)) {
             NoAccessException.unless(frame.user(), Tag.MONITORING);
         }
     }

@@ -46,8 +46,8 @@ class DefinitionsPages {
     @RequiresTag(Tag.ADMINISTRATOR)
     String page(
             @ModelAttribute("frame") PageFrame frame, Model model, SignedInUser user, HttpServletResponse response) {
-        model.addAllAttributes(background.takeOutcome(user.name()));
-        boolean isAwaited = background.isAwaitedBy(user.name());
+        model.addAllAttributes(background.takeOutcome(user.identity()));
+        boolean isAwaited = background.isAwaitedBy(user.identity());
         if (isAwaited) {
             response.setIntHeader("Refresh", REFRESH_SECONDS);
         }
@@ -80,7 +80,7 @@ class DefinitionsPages {
             throws IOException {
         byte[] bytes = file.getBytes();
         String name = String.valueOf(file.getOriginalFilename());
-        if (!background.start(user.name(), () -> outcome(name, bytes, into, isDryRun))) {
+        if (!background.start(user.identity(), () -> outcome(name, bytes, into, isDryRun))) {
             flash.addFlashAttribute(
                     "refused", "Another import is in progress. Upload the file again when it has finished.");
         }

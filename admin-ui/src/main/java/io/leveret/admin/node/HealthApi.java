@@ -1,16 +1,21 @@
 package io.leveret.admin.node;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiProblem;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.view.AuthBackendView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -57,6 +62,49 @@ class HealthApi {
         return body;
     }
 
+    /** Without a node to answer for, it covers all of them: each has its own connections to the backends. */
+    @GetMapping("/health/checks/auth-backends")
+    ResponseEntity<Object> authBackends(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
+        List<AuthBackendView> backends = backends(node.isEmpty() ? ownNode : node, response);
+        String faults = backends.stream()
+                .filter(each -> each.fault() != null)
+                .map(each ->
+                        (each.backend() == null ? "" : each.backend() + " on ") + each.node() + ": " + each.fault())
+                .collect(Collectors.joining("; "));
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("status", faults.isEmpty() ? "ok" : "failed");
+        if (!faults.isEmpty()) {
+            body.put("reason", faults);
+        }
+        body.put("backends", backends);
+        return ResponseEntity.status(faults.isEmpty() ? 200 : 503).body(body);
+    }
+
+    private List<AuthBackendView> backends(String node, HttpServletResponse response) {
+        if (node.isEmpty()) {
+            return List.of(
+                    queries.find(ControlPath.of("auth-backends"), AuthBackendView[].class)
+                            .orElseThrow(
+                                    () -> new ApiProblem(
+                                            503,
+                                            "unavailable",
+                                            "the node that responded runs an earlier release, which cannot check the others. Name a node with ?node=")));
+        }
+        try {
+            return List.of(queries.getFrom(
+                    node,
+                    ControlPath.of("node", "auth-backends"),
+                    AuthBackendView[].class,
+                    name -> nameNode(name, response)));
+        } catch (BrokerRefusedException refused) {
+            // An earlier release has no external backends.
+            if (refused.status() == 404) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+
     @GetMapping("/health/checks/port-listener/{port}")
     Object portListener(
             @PathVariable String port,
@@ -97,11 +145,10 @@ class HealthApi {
     /** Another node's answer would let a rolling restart stop the only complete replica. */
     private Map<?, ?> check(String asked, HttpServletResponse response, ControlPath path) {
         String node = asked.isEmpty() ? ownNode : asked;
-        return queries.getFrom(
-                node,
-                path,
-                Map.class,
-                name -> response.setHeader(
-                        NODE_HEADER, PercentEncoding.encode(name).replace("%40", "@")));
+        return queries.getFrom(node, path, Map.class, name -> nameNode(name, response));
+    }
+
+    private static void nameNode(String name, HttpServletResponse response) {
+        response.setHeader(NODE_HEADER, PercentEncoding.encode(name).replace("%40", "@"));
     }
 }

@@ -4,7 +4,6 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterMutations;
 import io.leveret.admin.cluster.ControlPath;
-import io.leveret.admin.security.OpenToAll;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
@@ -91,12 +90,5 @@ class OverviewApi {
     @GetMapping("/extensions")
     Object extensions() {
         return List.of(Map.of("javascript", "dispatcher.js"));
-    }
-
-    /** The way to log in: OAuth is off, so clients use a name and a password. */
-    @GetMapping("/auth")
-    @OpenToAll
-    Object auth() {
-        return Map.of("oauth_enabled", false, "enable_uaa", false, "uaa_client_id", "", "uaa_location", "");
     }
 }

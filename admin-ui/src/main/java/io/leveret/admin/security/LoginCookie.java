@@ -2,6 +2,8 @@ package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerUnavailableException;
+import jakarta.servlet.ServletContext;
+import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
@@ -15,24 +17,26 @@ import org.springframework.security.core.userdetails.UsernameNotFoundException;
 import org.springframework.security.web.authentication.rememberme.TokenBasedRememberMeServices;
 
 /**
- * Lets a login hold at every admin of the cluster, because a balancer may send each request to another one. An admin that has no
+ * Lets an internal user's login hold at every admin of the cluster, because a balancer may send each request to another one. An admin that has no
  * session for the browser begins one from this cookie.
  *
  * <p>The cookie has the user's name and the end of its validity. It is signed with the cluster's secret and the user's stamp, so
  * a new password or other tags make it void.
  */
 final class LoginCookie extends TokenBasedRememberMeServices {
-    private static final Duration VALIDITY = Duration.ofHours(8);
+    static final Duration VALIDITY = Duration.ofHours(8);
+
+    private static final String NAME = "leveret-login";
     private static final int UNTIL_THE_BROWSER_CLOSES = -1;
 
     LoginCookie(String secret, BrokerQueries queries) {
         super(
                 secret,
                 name -> queries.rights(name)
-                        .map(user -> new Account(SignedInUser.of(user)))
+                        .map(user -> new Account(SignedInUser.of(user, queries)))
                         .orElseThrow(() -> new UsernameNotFoundException("there is no such user")));
         setAlwaysRemember(true);
-        setCookieName("leveret-login");
+        setCookieName(NAME);
         setTokenValiditySeconds((int) VALIDITY.toSeconds());
         setCookieCustomizer(cookie -> {
             cookie.setMaxAge(UNTIL_THE_BROWSER_CLOSES);
@@ -48,6 +52,31 @@ final class LoginCookie extends TokenBasedRememberMeServices {
             // The login form says why. The cookie stays, and counts again when a node answers.
             return null;
         }
+    }
+
+    /** Removes an internal user's login from the browser. Its session may be at another admin, which this one cannot end. */
+    static void forget(HttpServletRequest request, HttpServletResponse response) {
+        response.addCookie(SealedCookie.cookie(NAME, "", request));
+        ServletContext context = request.getServletContext();
+        Cookie session = SealedCookie.cookie(context.getSessionCookieConfig().getName(), "", request);
+        // Tomcat does not know a prefix that a proxy has removed.
+        session.setPath(context.getContextPath().isEmpty() ? "/" : context.getContextPath());
+        response.addCookie(session);
+    }
+
+    /** An external user's name must never get into this cookie, where it would stand for the internal user. */
+    @Override
+    public void onLoginSuccess(HttpServletRequest request, HttpServletResponse response, Authentication login) {
+        if (login.getPrincipal() instanceof SignedInUser) {
+            super.onLoginSuccess(request, response, login);
+        } else {
+            forget(request, response);
+        }
+    }
+
+    @Override
+    public void logout(HttpServletRequest request, HttpServletResponse response, @Nullable Authentication login) {
+        forget(request, response);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.Caller;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.stereotype.Component;
@@ -12,8 +14,27 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 class RequestCaller implements Caller {
     @Override
     public String name() {
+        return ofUser(SignedInUser::name);
+    }
+
+    @Override
+    public String identity() {
+        // The result of a form is read before a node has checked the login.
+        return principal() instanceof ExternalLogin login ? login.identity() : ofUser(SignedInUser::identity);
+    }
+
+    @Override
+    public String credential() {
+        return ofUser(SignedInUser::credential);
+    }
+
+    private static String ofUser(Function<SignedInUser, String> text) {
+        return principal() instanceof SignedInUser user ? text.apply(user) : "";
+    }
+
+    private static @Nullable Object principal() {
         Authentication authentication = SecurityContextHolder.getContext().getAuthentication();
-        return authentication != null && authentication.getPrincipal() instanceof SignedInUser user ? user.name() : "";
+        return authentication == null ? null : authentication.getPrincipal();
     }
 
     @Override

@@ -2,36 +2,23 @@ package io.leveret.admin.security;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.ClusterSettings;
-import io.leveret.model.control.AuthenticatedUser;
-import io.leveret.model.control.Credentials;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSessionListener;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
-import org.springframework.http.MediaType;
-import org.springframework.security.authentication.AuthenticationProvider;
-import org.springframework.security.authentication.BadCredentialsException;
 import org.springframework.security.authentication.InsufficientAuthenticationException;
 import org.springframework.security.authentication.RememberMeAuthenticationToken;
-import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
 import org.springframework.security.config.annotation.web.configurers.HeadersConfigurer;
 import org.springframework.security.config.http.SessionCreationPolicy;
-import org.springframework.security.core.Authentication;
 import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.web.SecurityFilterChain;
-import org.springframework.security.web.authentication.AuthenticationSuccessHandler;
-import org.springframework.security.web.authentication.SavedRequestAwareAuthenticationSuccessHandler;
-import org.springframework.security.web.authentication.WebAuthenticationDetails;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.csrf.CsrfAuthenticationStrategy;
 import org.springframework.security.web.csrf.CsrfFilter;
@@ -39,26 +26,16 @@ import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler
 import org.springframework.security.web.firewall.FirewalledRequest;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
-import org.springframework.security.web.savedrequest.CookieRequestCache;
-import org.springframework.security.web.savedrequest.RequestCache;
-import org.springframework.security.web.util.UrlUtils;
-import org.springframework.security.web.util.matcher.MediaTypeRequestMatcher;
 
 /**
- * Configures authentication. Requests to the HTTP API have a password each (see {@code ApiAccess}); the management UI has
- * a login form and a session. The cluster checks the passwords, and the admin stores no users.
+ * Configures authentication. Requests to the HTTP API have a password or a token each (see {@code ApiAccess}); the management UI has
+ * a login form or single sign-on. The cluster checks the passwords and tokens, and the admin stores no users.
  */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfig {
     /** Forbids inline scripts and styles, content from other sites, and framing. */
     static final String CONTENT_POLICY =
             "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
-
-    /** A longer one would not fit into a cookie. */
-    private static final int REMEMBERED_URL_MAX = 2_000;
-
-    /** With all slashes after it, because a path that begins with two would lead to another host. */
-    private static final Pattern ORIGIN = Pattern.compile("^[^/]*/*[^/]*[/\\\\]*");
 
     private static final int SESSIONS_MAX = 10_000;
     private static final Duration BODY_PATIENCE = Duration.ofSeconds(10);
@@ -71,6 +48,11 @@ class SecurityConfig {
     @Bean
     HttpSessionListener sessionLimit() {
         return new SessionLimit(SESSIONS_MAX);
+    }
+
+    @Bean
+    LoginCookie loginCookie(ClusterSettings cluster, BrokerQueries queries) {
+        return new LoginCookie(cluster.sharedSecret(), queries);
     }
 
     @Bean
@@ -89,14 +71,16 @@ class SecurityConfig {
     @Order(2)
     SecurityFilterChain pages(
             HttpSecurity http,
-            AuthenticationProvider byCluster,
-            ClusterSettings cluster,
-            BrokerQueries queries,
+            LoginStore store,
+            LoginCookie loginCookie,
+            LoginFailures failures,
+            Logout logout,
             BodyMemory memory)
             throws Exception {
-        LoginCookie loginCookie = new LoginCookie(cluster.sharedSecret(), queries);
         http.authorizeHttpRequests(paths -> paths.requestMatchers(
                                 "/login",
+                                RequestPaths.SSO_START,
+                                RequestPaths.SSO_CALLBACK,
                                 "/doc/stats.html",
                                 "/cli/**",
                                 "/leveret.css",
@@ -106,40 +90,19 @@ class SecurityConfig {
                         .permitAll()
                         .anyRequest()
                         .authenticated())
-                .authenticationProvider(byCluster)
+                .securityContext(context -> context.securityContextRepository(store))
                 .addFilterBefore(new LargeForms(memory, loginCookie), CsrfFilter.class)
                 // There is no session before a login, so that strangers take no memory.
-                .requestCache(cache -> cache.requestCache(wantedPage()))
-                .formLogin(form ->
-                        form.loginPage("/login").successHandler(toWantedPage()).failureHandler(SecurityConfig::refuse))
+                .requestCache(cache -> cache.requestCache(WantedPage.CACHE))
+                .formLogin(form -> form.loginPage("/login")
+                        .successHandler((request, response, login) -> WantedPage.redirect(request, response))
+                        .failureHandler((request, response, why) -> refuse(request, response, why, failures)))
                 .rememberMe(login -> login.rememberMeServices(loginCookie))
                 .csrf(SecurityConfig::keepTokenInCookie)
-                .logout(out -> out.logoutSuccessUrl("/login?out"))
+                .logout(out -> out.logoutSuccessHandler(logout))
                 .headers(SecurityConfig::leaveHstsToProxy)
                 .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
         return http.build();
-    }
-
-    /** Remembers the page that a browser has asked for, to show it after the login. */
-    private static RequestCache wantedPage() {
-        CookieRequestCache cache = new CookieRequestCache();
-        MediaTypeRequestMatcher isPage = new MediaTypeRequestMatcher(MediaType.TEXT_HTML);
-        isPage.setIgnoredMediaTypes(Set.of(MediaType.ALL));
-        cache.setRequestMatcher(request -> request.getMethod().equals("GET")
-                && isPage.matches(request)
-                && UrlUtils.buildFullRequestUrl(request).length() <= REMEMBERED_URL_MAX);
-        return cache;
-    }
-
-    /** The remembered address has the scheme and host that the admin saw. Behind a proxy, only its path is the browser's. */
-    private static AuthenticationSuccessHandler toWantedPage() {
-        SavedRequestAwareAuthenticationSuccessHandler handler = new SavedRequestAwareAuthenticationSuccessHandler();
-        handler.setRequestCache(wantedPage());
-        handler.setRedirectStrategy((request, response, url) -> response.sendRedirect(
-                url.equals("/")
-                        ? request.getContextPath() + url
-                        : ORIGIN.matcher(url).replaceFirst("/")));
-        return handler;
     }
 
     /** The header binds a whole host and its subdomains for a year. So the admin sends it only over TLS of its own. */
@@ -148,8 +111,16 @@ class SecurityConfig {
                 hsts -> hsts.requestMatcher(request -> request.getScheme().equals("https")));
     }
 
-    private static void refuse(HttpServletRequest request, HttpServletResponse response, AuthenticationException why)
+    private static void refuse(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            AuthenticationException why,
+            LoginFailures failures)
             throws IOException {
+        if (why instanceof LoginFailedException) {
+            failures.show(String.valueOf(why.getMessage()), request, response);
+            return;
+        }
         boolean isUntagged = why instanceof InsufficientAuthenticationException;
         response.sendRedirect(request.getContextPath() + (isUntagged ? "/login?error=tags" : "/login?error"));
     }
@@ -171,11 +142,6 @@ class SecurityConfig {
                         renewal.onAuthentication(login, request, response);
                     }
                 });
-    }
-
-    @Bean
-    AuthenticationProvider byCluster(BrokerQueries queries) {
-        return new ClusterLogin(queries);
     }
 
     /** Accepts any encoded character in paths of the HTTP API, because names of objects may contain all of them. */
@@ -211,28 +177,6 @@ class SecurityConfig {
         @Override
         public void reset() {
             // The request was not modified.
-        }
-    }
-
-    /** Lets the cluster check a password. */
-    private record ClusterLogin(BrokerQueries queries) implements AuthenticationProvider {
-        @Override
-        public Authentication authenticate(Authentication given) throws AuthenticationException {
-            String peer =
-                    given.getDetails() instanceof WebAuthenticationDetails details ? details.getRemoteAddress() : "";
-            Credentials credentials = new Credentials(given.getName(), String.valueOf(given.getCredentials()), peer);
-            AuthenticatedUser answer = queries.authenticate(credentials)
-                    .orElseThrow(() -> new BadCredentialsException("The user name or the password is wrong."));
-            SignedInUser user = SignedInUser.of(answer);
-            if (!user.has(Tag.MANAGEMENT)) {
-                throw new InsufficientAuthenticationException("The user has no tag for the management UI.");
-            }
-            return UsernamePasswordAuthenticationToken.authenticated(user, null, List.of());
-        }
-
-        @Override
-        public boolean supports(Class<?> type) {
-            return UsernamePasswordAuthenticationToken.class.isAssignableFrom(type);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.leveret.admin.security;
 
+import java.util.List;
+
 /** A user's tags. They give rights in the HTTP API and the management UI, but none over messages. */
 public enum Tag {
     /** May see and change objects in vhosts where the user has a permission. */
@@ -15,6 +17,13 @@ public enum Tag {
 
     Tag(String word) {
         this.word = word;
+    }
+
+    /** Every tag but management implies management; administrator implies all. */
+    boolean isGivenBy(List<String> tags) {
+        return tags.contains(word)
+                || tags.contains(ADMINISTRATOR.word)
+                || (this == MANAGEMENT && (tags.contains(MONITORING.word) || tags.contains(POLICYMAKER.word)));
     }
 
     /** As written in a user's tags. */

@@ -51,7 +51,7 @@ class UserApi {
 
     @GetMapping("/whoami")
     Object whoami(SignedInUser user) {
-        return new WhoamiView(user.name(), user.tags());
+        return new WhoamiView(user.name(), user.tags(), user.isInternal());
     }
 
     @GetMapping("/auth/hash_password/{password}")
@@ -155,7 +155,7 @@ class UserApi {
 
     @GetMapping("/user-limits/{name}")
     Object limits(@PathVariable String name, SignedInUser user) {
-        if (!user.isAdministrator() && !user.name().equals(name)) {
+        if (!user.isAdministrator() && !user.owns(name)) {
             throw ApiAccess.denied("Not administrator user");
         }
         return queries.list(ControlPath.of("user-limits", name), UserLimitsView.class);

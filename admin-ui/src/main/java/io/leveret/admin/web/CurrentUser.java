@@ -13,7 +13,7 @@ import org.springframework.web.method.support.ModelAndViewContainer;
 
 /** Passes the {@link SignedInUser} to the methods of controllers. */
 final class CurrentUser implements HandlerMethodArgumentResolver {
-    private static final SignedInUser NOBODY = new SignedInUser("", List.of(), List.of(), "");
+    private static final SignedInUser NOBODY = new SignedInUser("", List.of(), List.of(), "", null, false);
 
     @Override
     public boolean supportsParameter(MethodParameter parameter) {

@@ -42,6 +42,11 @@ class WebConfiguration {
         return factory -> factory.addEngineValves(new ForwardedRequests(new TrustedProxies(proxies)));
     }
 
+    @Bean
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> headerLimit() {
+        return factory -> factory.addEngineValves(new HeaderLimit());
+    }
+
     /** Treats {@code /api/users/} as {@code /api/users}, for every method. */
     @Bean
     FilterRegistrationBean<UrlHandlerFilter> trailingSlashes() {

@@ -162,6 +162,16 @@ class NodeClientTest {
             }
 
             @Override
+            public String identity() {
+                return "";
+            }
+
+            @Override
+            public String credential() {
+                return "";
+            }
+
+            @Override
             public String via() {
                 return "page";
             }

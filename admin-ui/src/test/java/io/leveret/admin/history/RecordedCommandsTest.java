@@ -33,7 +33,7 @@ class RecordedCommandsTest extends AdminTest {
     @BeforeEach
     void signIn() {
         changes.deleteAll();
-        SignedInUser ops = new SignedInUser("ops", List.of("administrator"), List.of("/"), "");
+        SignedInUser ops = new SignedInUser("ops", List.of("administrator"), List.of("/"), "", null, false);
         SecurityContextHolder.getContext()
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(ops, null, List.of()));
     }

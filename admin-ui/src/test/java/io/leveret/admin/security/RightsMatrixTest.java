@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeCluster;
+import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.PageClient;
 import io.leveret.model.view.ParameterView;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.web.bind.annotation.RequestMethod;
@@ -49,6 +52,9 @@ class RightsMatrixTest extends AdminTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final Map<String, PageClient> sessions = new HashMap<>();
+
+    /** Whether the users come from another backend, and all have the name of the internal administrator. */
+    private boolean isExternal;
 
     @Autowired
     @Qualifier("requestMappingHandlerMapping")
@@ -106,12 +112,14 @@ class RightsMatrixTest extends AdminTest {
         assertThat(known).isEqualTo(mapped);
     }
 
-    @Test
-    void theHttpApiAllowsWhatTheTagsAllow() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theHttpApiAllowsWhatTheTagsAllow(boolean external) throws Exception {
+        isExternal = external;
         List<String> wrong = new ArrayList<>();
         for (Row row : rows()) {
             if (row.isApi() && !row.tag().equals("all")) {
-                for (String user : USERS.keySet()) {
+                for (String user : users()) {
                     tryVhosts(row, user, wrong);
                 }
             }
@@ -119,11 +127,18 @@ class RightsMatrixTest extends AdminTest {
         assertThat(wrong).isEmpty();
     }
 
-    @Test
-    void thePagesAllowWhatTheTagsAllow() throws Exception {
-        for (String user : USERS.keySet()) {
+    /** For an external user, the least and the most rights show whether its name gives any. */
+    private Set<String> users() {
+        return isExternal ? Set.of("mgt", "guest") : USERS.keySet();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePagesAllowWhatTheTagsAllow(boolean external) throws Exception {
+        isExternal = external;
+        for (String user : users()) {
             if (!user.equals("non")) {
-                sessions.put(user, PageClient.loggedIn(port, user));
+                sessions.put(user, PageClient.loggedIn(port, user, isExternal ? "ldap:" + user : "pw"));
             }
         }
         List<String> wrong = new ArrayList<>();
@@ -193,7 +208,7 @@ class RightsMatrixTest extends AdminTest {
                 wrong.add(user + " " + row.method() + " " + path + " changes something");
             }
             NODE.changes().stream()
-                    .filter(change -> !change.user().equals(user))
+                    .filter(change -> !change.user().equals(isExternal ? FakeLogins.ticket(user) : user))
                     .forEach(change -> wrong.add(row + " does not tell the node its user: " + change));
         }
     }
@@ -202,7 +217,7 @@ class RightsMatrixTest extends AdminTest {
         if (row.isApi()) {
             String password = Base64.getEncoder().encodeToString((user + ":pw").getBytes(StandardCharsets.UTF_8));
             HttpRequest request = request(row.method(), path)
-                    .header("Authorization", "Basic " + password)
+                    .header("Authorization", isExternal ? "Bearer token:" + user : "Basic " + password)
                     .header("Content-Type", "application/json")
                     .build();
             return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();

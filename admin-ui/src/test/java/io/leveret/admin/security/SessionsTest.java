@@ -97,8 +97,11 @@ class SessionsTest extends AdminTest {
 
     @Test
     void aLogoutHoldsAtAnotherAdmin() throws Exception {
-        guest.post("/logout", "");
         guest.meetAnotherAdmin();
+        guest.post("/logout", "");
+
+        // The admin that has the session would still accept its cookie.
+        assertThat(guest.cookies()).noneMatch(cookie -> cookie.getName().equals("leveret"));
         assertThat(guest.get("/queues").statusCode()).isEqualTo(302);
     }
 }

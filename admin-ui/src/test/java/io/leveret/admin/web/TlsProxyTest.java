@@ -2,6 +2,7 @@ package io.leveret.admin.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.fixture.FakeLogins;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
 import java.net.URLEncoder;
@@ -45,7 +46,7 @@ class TlsProxyTest extends WithoutBrowserTest {
     @Test
     void theNodeLearnsTheClientsAddressForThatRequestOnly() throws Exception {
         List<String> asked = new ArrayList<>();
-        NODE.on("POST /authenticate", request -> {
+        NODE.on(FakeLogins.BY_PASSWORD, request -> {
             asked.add(request.body());
             return FakeNode.refused(401, "not_authorised", "Login failed");
         });

@@ -73,7 +73,6 @@ class SettingsMeaningTest {
         "cluster_formation.peer_discovery_backend = k8s, StatefulSet",
         "'[{rabbit, [{default_pass, {encrypted, <<\"x\">>}}]}].', encrypted values cannot be read",
         "'[{rabbit, [{default_pass, {a, b}}]}].', unknown",
-        "management.disable_basic_auth = true, would still accept passwords",
         "management.restrictions.operator_policy_changes.disabled = true, could still change"
     })
     void whatCannotBeHonouredStopsTheStart(String line, String reason) throws IOException {

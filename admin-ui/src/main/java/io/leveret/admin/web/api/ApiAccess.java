@@ -1,6 +1,8 @@
 package io.leveret.admin.web.api;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.LoginKind;
+import io.leveret.admin.security.LoginSettings;
 import io.leveret.admin.security.OpenToAll;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
@@ -32,11 +34,15 @@ import org.springframework.web.servlet.HandlerMapping;
  */
 @Component
 public class ApiAccess implements HandlerInterceptor {
-    static final String REALM = "Basic realm=\"RabbitMQ Management\"";
+    private static final String BASIC = "Basic ";
+    private static final String BEARER = "Bearer ";
+    private static final String REALM = "realm=\"RabbitMQ Management\"";
 
     private final BrokerQueries queries;
+    private final LoginSettings settings;
 
-    public ApiAccess(BrokerQueries queries) {
+    public ApiAccess(BrokerQueries queries, LoginSettings settings) {
+        this.settings = settings;
         this.queries = queries;
     }
 
@@ -51,7 +57,7 @@ public class ApiAccess implements HandlerInterceptor {
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (authorization == null) {
             response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
-            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, REALM);
+            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, usualScheme() + REALM);
             return false;
         }
         SignedInUser user = authenticated(authorization, request.getRemoteAddr());
@@ -65,11 +71,39 @@ public class ApiAccess implements HandlerInterceptor {
 
     private SignedInUser authenticated(String authorization, String peerHost) {
         Optional<AuthenticatedUser> user = Optional.empty();
-        if (authorization.regionMatches(true, 0, "Basic ", 0, 6)) {
-            user = queries.authenticate(credentials(authorization.substring(6).strip(), peerHost));
+        boolean isBearer = has(authorization, BEARER);
+        if (isBearer) {
+            user = queries.authenticate(
+                    LoginKind.TOKEN,
+                    token(authorization.substring(BEARER.length()).strip(), peerHost));
+        } else if (has(authorization, BASIC)) {
+            if (!settings.hasBasicAuth()) {
+                throw denied("HTTP access denied: basic auth disabled");
+            }
+            user = queries.authenticate(
+                    LoginKind.PASSWORD,
+                    credentials(authorization.substring(BASIC.length()).strip(), peerHost));
         }
-        return SignedInUser.of(user.orElseThrow(() ->
-                new ApiProblem(401, "not_authorized", "Login failed").header(HttpHeaders.WWW_AUTHENTICATE, REALM)));
+        String challenge = (isBearer ? BEARER : usualScheme()) + REALM;
+        return SignedInUser.of(
+                user.orElseThrow(() -> new ApiProblem(401, "not_authorized", "Login failed")
+                        .header(HttpHeaders.WWW_AUTHENTICATE, challenge)),
+                queries);
+    }
+
+    private String usualScheme() {
+        return settings.hasBasicAuth() ? BASIC : BEARER;
+    }
+
+    private static boolean has(String authorization, String scheme) {
+        return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
+    }
+
+    private static Credentials token(String token, String peerHost) {
+        if (token.length() > Credentials.SECRET_BYTES_MAX) {
+            throw ApiProblem.badRequest("the token exceeds the limit of " + Credentials.SECRET_BYTES_MAX + " bytes");
+        }
+        return new Credentials("", token, peerHost);
     }
 
     private static Credentials credentials(String encoded, String peerHost) {

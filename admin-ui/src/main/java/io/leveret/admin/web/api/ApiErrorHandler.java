@@ -1,5 +1,6 @@
 package io.leveret.admin.web.api;
 
+import io.leveret.admin.cluster.AuthBackendUnavailableException;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
@@ -43,6 +44,11 @@ class ApiErrorHandler {
     @ExceptionHandler
     ResponseEntity<Object> unavailable(BrokerUnavailableException unavailable) {
         return error(503, "unavailable", String.valueOf(unavailable.getMessage()));
+    }
+
+    @ExceptionHandler
+    ResponseEntity<Object> backendUnavailable(AuthBackendUnavailableException unavailable) {
+        return error(503, AuthBackendUnavailableException.ERROR, String.valueOf(unavailable.getMessage()));
     }
 
     @ExceptionHandler

@@ -50,13 +50,17 @@ final class OpenApi {
                         "description",
                         "The version is that of the compatible RabbitMQ. Objects may have further fields."));
         document.put("servers", List.of(Map.of("url", prefix.isEmpty() ? "/" : prefix)));
-        document.put("security", List.of(Map.of("basic", List.of())));
+        document.put("security", List.of(Map.of("basic", List.of()), Map.of("bearer", List.of())));
         document.put("paths", paths);
         document.put(
                 "components",
                 Map.of(
                         "securitySchemes",
-                        Map.of("basic", Map.of("type", "http", "scheme", "basic")),
+                        Map.of(
+                                "basic",
+                                Map.of("type", "http", "scheme", "basic"),
+                                "bearer",
+                                Map.of("type", "http", "scheme", "bearer")),
                         "schemas",
                         api.schemas.named()));
         return document;

@@ -2,6 +2,8 @@ package io.leveret.admin.web.form;
 
 import io.leveret.admin.cluster.Caller;
 import io.leveret.admin.cluster.ClusterSettings;
+import io.leveret.admin.security.Seal;
+import io.leveret.admin.security.SealedCookie;
 import io.leveret.admin.web.text.Json;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
@@ -37,12 +39,12 @@ final class NoticeCookie implements FlashMapManager {
                     + " History has the outcome. To see such results, use sticky sessions on the load balancer.";
 
     private final EncodedFlashMaps session = new EncodedFlashMaps();
-    private final NoticeSeal seal;
+    private final Seal seal;
     private final Caller caller;
     private final Clock clock;
 
     NoticeCookie(ClusterSettings cluster, Caller caller, Clock clock) {
-        this.seal = new NoticeSeal(cluster.sharedSecret());
+        this.seal = new Seal("notice", cluster.sharedSecret());
         this.caller = caller;
         this.clock = clock;
     }
@@ -54,8 +56,8 @@ final class NoticeCookie implements FlashMapManager {
         String path = EncodedFlashMaps.decoded(flash.getTargetRequestPath());
         long until = clock.millis() + VALIDITY.toMillis();
         while (!flash.isEmpty()) {
-            String sealed =
-                    seal.seal(Json.text(new Notice(path, until, values.size() == flash.size(), values)), caller.name());
+            String sealed = seal.seal(
+                    Json.text(new Notice(path, until, values.size() == flash.size(), values)), caller.identity());
             if (sealed.length() <= CHARS_MAX) {
                 response.addCookie(cookie(request, sealed, VALIDITY));
                 break;
@@ -94,7 +96,7 @@ final class NoticeCookie implements FlashMapManager {
 
     private Optional<Notice> noticeFor(HttpServletRequest request) {
         return Optional.ofNullable(WebUtils.getCookie(request, NAME))
-                .flatMap(cookie -> seal.open(cookie.getValue(), caller.name()))
+                .flatMap(cookie -> seal.open(cookie.getValue(), caller.identity()))
                 .map(text -> Json.view(Json.parse(text), Notice.class))
                 .filter(notice -> notice.untilMillis() >= clock.millis())
                 .filter(notice -> notice.path() == null
@@ -102,12 +104,8 @@ final class NoticeCookie implements FlashMapManager {
     }
 
     private static Cookie cookie(HttpServletRequest request, String value, Duration life) {
-        Cookie cookie = new Cookie(NAME, value);
-        cookie.setPath(request.getContextPath().isEmpty() ? "/" : request.getContextPath());
+        Cookie cookie = SealedCookie.cookie(NAME, value, request);
         cookie.setMaxAge((int) life.toSeconds());
-        cookie.setHttpOnly(true);
-        cookie.setSecure(request.isSecure());
-        cookie.setAttribute("SameSite", "Lax");
         return cookie;
     }
 }

@@ -1,16 +1,22 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.security.ExternalLogin;
+import io.leveret.admin.security.ExternalLogins;
 import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.RequestPaths;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.security.WantedPage;
 import io.leveret.admin.web.api.ApiAccess;
+import io.leveret.model.control.AuthenticatedUser;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -24,14 +30,16 @@ import org.springframework.web.servlet.HandlerInterceptor;
  * Asks the cluster at every request for a page what its user may do now, and checks the user's tags.
  *
  * <p>So permissions count from the next request on, whichever admin or node changed them. A session ends when its user
- * is deleted, or gets another password or other tags. Nothing is cached: the question is small, and any node answers it
+ * is deleted, or gets another password or other tags, or when its token expires. Nothing is cached: the question is small, and any node answers it
  * by itself.
  */
 @Component
 public class PageAccess implements HandlerInterceptor {
     private final BrokerQueries queries;
+    private final ExternalLogins external;
 
-    PageAccess(BrokerQueries queries) {
+    PageAccess(BrokerQueries queries, ExternalLogins external) {
+        this.external = external;
         this.queries = queries;
     }
 
@@ -44,11 +52,12 @@ public class PageAccess implements HandlerInterceptor {
             return true;
         }
         Authentication session = SecurityContextHolder.getContext().getAuthentication();
-        SignedInUser now =
-                session != null && session.getPrincipal() instanceof SignedInUser then ? current(then) : null;
+        Object login = session == null ? null : session.getPrincipal();
+        SignedInUser now = current(login, request, response)
+                .map(user -> SignedInUser.of(user, queries))
+                .orElse(null);
         if (now == null) {
-            request.logout();
-            response.sendRedirect(request.getContextPath() + "/login?ended");
+            end(login instanceof ExternalLogin ended && ended.sso() != null, request, response);
             return false;
         }
         // A new context, because the one of the session is shared with its other requests.
@@ -61,11 +70,26 @@ public class PageAccess implements HandlerInterceptor {
         return true;
     }
 
-    /** The user with the present rights; null when the session must end. */
-    private @Nullable SignedInUser current(SignedInUser then) {
-        return queries.rights(then.name())
-                .map(SignedInUser::of)
-                .filter(now -> now.stamp().equals(then.stamp()))
-                .orElse(null);
+    /** The user with the present rights; empty when the login must end. */
+    private Optional<AuthenticatedUser> current(
+            @Nullable Object login, HttpServletRequest request, HttpServletResponse response) {
+        if (login instanceof ExternalLogin ticket) {
+            return external.current(ticket, request, response);
+        }
+        return login instanceof SignedInUser then
+                ? queries.rights(then.name()).filter(now -> now.stamp().equals(then.stamp()))
+                : Optional.empty();
+    }
+
+    /** The identity provider may still know the user, and then sends the browser straight back. A form cannot go that way. */
+    private static void end(boolean isSso, HttpServletRequest request, HttpServletResponse response)
+            throws IOException, ServletException {
+        if (isSso && request.getMethod().equals("GET")) {
+            WantedPage.remember(request, response);
+            response.sendRedirect(request.getContextPath() + RequestPaths.SSO_START);
+        } else {
+            request.logout();
+            response.sendRedirect(request.getContextPath() + (isSso ? "/login?expired" : "/login?ended"));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.leveret.admin.web.page;
 
+import io.leveret.admin.cluster.AuthBackendUnavailableException;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.UnknownOutcomeException;
@@ -44,6 +45,14 @@ class PageErrors {
                 "No node is available",
                 "Nothing can be shown or changed, because " + unavailable.getMessage()
                         + ". Start the nodes, or check LEVERET_NODES and the secret of the admin.");
+    }
+
+    @ExceptionHandler
+    ModelAndView backendUnavailable(AuthBackendUnavailableException unavailable) {
+        return page(
+                503,
+                "Your rights cannot be checked now",
+                "Nothing was changed, and you stay logged in. Reason: " + unavailable.getMessage());
     }
 
     @ExceptionHandler

@@ -27,7 +27,8 @@ class NoticeCookieTest {
 
     private final MockHttpServletRequest form = new MockHttpServletRequest("POST", PAGE);
 
-    private record User(String name, String via) implements Caller {}
+    /** All have one name, as users of different backends may.  */
+    private record User(String name, String identity, String credential, String via) implements Caller {}
 
     @Test
     void anotherAdminShowsEveryKindOfNoticeOnce() {
@@ -92,7 +93,7 @@ class NoticeCookieTest {
         Duration any = Duration.ZERO;
         return new NoticeCookie(
                 new ClusterSettings(List.of(), secret, "", false, any, any, any),
-                new User(user, "page"),
+                new User("same", user, "", "page"),
                 Clock.fixed(Instant.ofEpochSecond(60L * minute), ZoneOffset.UTC));
     }
 }

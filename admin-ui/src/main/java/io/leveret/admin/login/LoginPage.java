@@ -1,13 +1,17 @@
-package io.leveret.admin.overview;
+package io.leveret.admin.login;
 
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.security.LoginFailures;
+import io.leveret.admin.security.LoginSettings;
 import io.leveret.admin.security.OpenToAll;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
@@ -18,17 +22,29 @@ import org.springframework.web.bind.annotation.RequestParam;
 @Controller
 class LoginPage {
     private final BrokerQueries queries;
+    private final LoginSettings settings;
+    private final LoginFailures failures;
 
-    LoginPage(BrokerQueries queries) {
+    LoginPage(BrokerQueries queries, LoginSettings settings, LoginFailures failures) {
+        this.settings = settings;
+        this.failures = failures;
         this.queries = queries;
     }
 
     @GetMapping("/login")
     @OpenToAll
-    String login(@RequestParam(required = false) @Nullable String error, Model model) {
-        if (error != null) {
+    String login(
+            @RequestParam(required = false) @Nullable String error,
+            Model model,
+            HttpServletRequest request,
+            HttpServletResponse response) {
+        if ("reason".equals(error)) {
+            failures.take(request, response).ifPresent(reason -> model.addAttribute("failure", reason));
+        } else if (error != null) {
             model.addAttribute("failure", sentence(error));
         }
+        model.addAttribute("hasForm", settings.hasPasswordForm());
+        model.addAttribute("hasSso", settings.sso() != null);
         try {
             model.addAttribute(
                     "cluster",

@@ -1,4 +1,4 @@
-package io.leveret.admin.overview;
+package io.leveret.admin.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

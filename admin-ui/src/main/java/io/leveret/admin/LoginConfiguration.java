@@ -1,0 +1,99 @@
+package io.leveret.admin;
+
+import io.leveret.admin.security.LoginSettings;
+import io.leveret.admin.sso.OidcClient;
+import io.leveret.admin.sso.SsoSettings;
+import io.leveret.model.Values;
+import io.leveret.model.settings.InvalidSettingsException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/** Reads the ways to log in from the variables. */
+@Configuration(proxyBeanMethods = false)
+class LoginConfiguration {
+    private static final String ENABLED = "LEVERET_ADMIN_OAUTH_ENABLED";
+    private static final String CLIENT_ID = "LEVERET_ADMIN_OAUTH_CLIENT_ID";
+    private static final String PROVIDER_URL = "LEVERET_ADMIN_OAUTH_PROVIDER_URL";
+    private static final String NO_FORM = "LEVERET_ADMIN_OAUTH_DISABLE_BASIC_AUTH";
+
+    @Bean
+    LoginSettings loginSettings(Environment environment) {
+        UnaryOperator<String> variables =
+                name -> environment.getProperty(name, "").strip();
+        LoginSettings settings = read(variables);
+        if (settings.sso() == null && flag(variables, ENABLED)) {
+            LoggerFactory.getLogger(LoginConfiguration.class)
+                    .warn("Single sign-on is off: it needs management.oauth_client_id, and"
+                            + " management.oauth_provider_url or auth_oauth2.issuer");
+        }
+        return settings;
+    }
+
+    /** Only a login by single sign-on asks for it, so other admins never load its libraries. */
+    @Bean
+    @Lazy
+    OidcClient oidcClient(LoginSettings settings, Clock clock) {
+        return new OidcClient(Objects.requireNonNull(settings.sso()), clock);
+    }
+
+    /**
+     * @param variables gives an empty text for one that is not set
+     * @throws InvalidSettingsException for a value of the wrong form
+     */
+    static LoginSettings read(UnaryOperator<String> variables) {
+        boolean hasBasicAuth = !flag(variables, "LEVERET_ADMIN_DISABLE_BASIC_AUTH");
+        // As in RabbitMQ, single sign-on replaces the form unless both are asked for.
+        boolean replacesForm = variables.apply(NO_FORM).isEmpty() || flag(variables, NO_FORM);
+        SsoSettings sso = flag(variables, ENABLED) ? sso(variables) : null;
+        return new LoginSettings(hasBasicAuth, hasBasicAuth && (sso == null || !replacesForm), sso);
+    }
+
+    /** Null if something is missing, as in RabbitMQ. */
+    private static @Nullable SsoSettings sso(UnaryOperator<String> variables) {
+        String provider =
+                url(variables, variables.apply(PROVIDER_URL).isEmpty() ? "LEVERET_OAUTH2_ISSUER" : PROVIDER_URL);
+        if (provider.isEmpty() || variables.apply(CLIENT_ID).isEmpty()) {
+            return null;
+        }
+        String scopes = variables.apply("LEVERET_ADMIN_OAUTH_SCOPES");
+        if (!scopes.matches("[ -~&&[^\"\\\\]]*")) {
+            throw invalid("LEVERET_ADMIN_OAUTH_SCOPES", "scopes", scopes, "words in ASCII, without quotes");
+        }
+        return new SsoSettings(
+                variables.apply(CLIENT_ID),
+                variables.apply("LEVERET_ADMIN_OAUTH_CLIENT_SECRET"),
+                List.of((scopes.isEmpty() ? "openid profile" : scopes).split(" +", -1)),
+                provider,
+                url(variables, "LEVERET_ADMIN_OAUTH_METADATA_URL"),
+                variables.apply("LEVERET_OAUTH2_RESOURCE_SERVER_ID"),
+                variables.apply("LEVERET_OAUTH2_CA"));
+    }
+
+    private static String url(UnaryOperator<String> variables, String name) {
+        String url = variables.apply(name);
+        if (!url.isEmpty() && !SsoSettings.isUrl(url)) {
+            throw invalid(name, "URL", url, "https://host/path");
+        }
+        return url;
+    }
+
+    static boolean flag(UnaryOperator<String> variables, String name) {
+        String value = variables.apply(name);
+        if (!value.matches("|true|false")) {
+            throw invalid(name, "value", value, "true or false");
+        }
+        return value.equals("true");
+    }
+
+    private static InvalidSettingsException invalid(String name, String kind, String value, String expected) {
+        return new InvalidSettingsException(List.of(name + ": " + Values.invalid(kind, value, expected)));
+    }
+}

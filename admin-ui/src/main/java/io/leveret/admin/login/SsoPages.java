@@ -1,0 +1,130 @@
+package io.leveret.admin.login;
+
+import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.BrokerUnavailableException;
+import io.leveret.admin.cluster.ClusterSettings;
+import io.leveret.admin.cluster.ControlPath;
+import io.leveret.admin.security.ExternalLogins;
+import io.leveret.admin.security.LoginFailedException;
+import io.leveret.admin.security.LoginFailures;
+import io.leveret.admin.security.LoginSettings;
+import io.leveret.admin.security.OpenToAll;
+import io.leveret.admin.security.RequestPaths;
+import io.leveret.admin.security.SealedCookie;
+import io.leveret.admin.security.WantedPage;
+import io.leveret.admin.sso.OidcClient;
+import io.leveret.admin.sso.PendingLogin;
+import io.leveret.admin.sso.ProviderException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+
+/** Sends a browser to the identity provider, and receives it again. That may happen at another admin, and needs no session. */
+@Controller
+class SsoPages {
+    private static final Duration LOGIN_TIME_MAX = Duration.ofMinutes(15);
+
+    private final LoginSettings settings;
+    private final ObjectProvider<OidcClient> provider;
+    private final ExternalLogins logins;
+    private final LoginFailures failures;
+    private final BrokerQueries queries;
+    private final SealedCookie<PendingLogin> cookie;
+    private final Clock clock;
+
+    SsoPages(
+            LoginSettings settings,
+            ObjectProvider<OidcClient> provider,
+            ExternalLogins logins,
+            LoginFailures failures,
+            BrokerQueries queries,
+            ClusterSettings cluster,
+            Clock clock) {
+        this.settings = settings;
+        this.provider = provider;
+        this.logins = logins;
+        this.failures = failures;
+        this.queries = queries;
+        this.cookie = new SealedCookie<>("leveret-sso", PendingLogin.class, cluster.sharedSecret(), clock);
+        this.clock = clock;
+    }
+
+    /** With the parameter {@code again}, the provider asks who the user is, so that one without tags can change the account. */
+    @GetMapping(RequestPaths.SSO_START)
+    @OpenToAll
+    void start(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        toProvider(true, request.getParameter("again") != null, request, response);
+    }
+
+    private void toProvider(
+            boolean hasResource, boolean asksAgain, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        OidcClient.Redirect redirect =
+                client().begin(request, RequestPaths.root(request) + RequestPaths.SSO_CALLBACK, hasResource, asksAgain);
+        cookie.write(redirect.pending(), clock.millis() + LOGIN_TIME_MAX.toMillis(), request, response);
+        response.sendRedirect(redirect.url());
+    }
+
+    @GetMapping(RequestPaths.SSO_CALLBACK)
+    @OpenToAll
+    void callback(@RequestParam Map<String, String> query, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        PendingLogin pending = cookie.read(request)
+                .filter(each -> each.state().equals(query.get("state")))
+                .orElseThrow(() -> new LoginFailedException("This login did not begin in this browser tab, or it took"
+                        + " over " + LOGIN_TIME_MAX.toMinutes() + " minutes. Try again."));
+        String error = query.getOrDefault("error", "no code");
+        // Strict providers take only a URI as the resource, and others need the plain name.
+        if (error.equals("invalid_target") && pending.hasResource()) {
+            toProvider(false, pending.asksAgain(), request, response);
+            return;
+        }
+        cookie.clear(request, response);
+        String code = query.getOrDefault("code", "");
+        if (code.isBlank()) {
+            String description = query.get("error_description");
+            throw new LoginFailedException("The identity provider refused the login: " + error
+                    + (description == null ? "" : " (" + description + ")"));
+        }
+        if (!logins.begin(client().finish(pending, code), request, response)) {
+            throw new LoginFailedException("The cluster refused the access token. " + advice());
+        }
+        WantedPage.redirect(request, response);
+    }
+
+    private String advice() {
+        boolean takesTokens = queries.find(ControlPath.of("auth-chain"), String[].class).stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(link -> link.startsWith("oauth2"));
+        return takesTokens
+                ? "The node's log has the reason. Check the token's audience and auth_oauth2.resource_server_id."
+                : "Add oauth2 to auth_backends on the nodes.";
+    }
+
+    private OidcClient client() {
+        if (settings.sso() == null) {
+            throw new LoginFailedException("Single sign-on is off at this admin.");
+        }
+        return provider.getObject();
+    }
+
+    @ExceptionHandler({LoginFailedException.class, ProviderException.class})
+    void failed(RuntimeException why, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        failures.show(String.valueOf(why.getMessage()), request, response);
+    }
+
+    @ExceptionHandler({BrokerUnavailableException.class, BrokerRefusedException.class})
+    void unchecked(RuntimeException why, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        failed(LoginFailedException.unchecked(why), request, response);
+    }
+}

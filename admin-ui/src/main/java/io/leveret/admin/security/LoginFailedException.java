@@ -1,0 +1,15 @@
+package io.leveret.admin.security;
+
+import org.springframework.security.core.AuthenticationException;
+
+/** A login to the management UI has failed for another reason than a wrong password. The login page shows the message. */
+public final class LoginFailedException extends AuthenticationException {
+    public LoginFailedException(String sentence) {
+        super(sentence);
+    }
+
+    /** The cluster could not tell whether the login is right. */
+    public static LoginFailedException unchecked(RuntimeException cause) {
+        return new LoginFailedException("The login cannot be checked now: " + cause.getMessage());
+    }
+}

@@ -1,0 +1,122 @@
+package io.leveret.admin.sso;
+
+import io.leveret.model.Causes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.converter.FormHttpMessageConverter;
+import org.springframework.http.converter.StringHttpMessageConverter;
+import org.springframework.security.oauth2.client.http.OAuth2ErrorResponseErrorHandler;
+import org.springframework.security.oauth2.core.http.converter.OAuth2AccessTokenResponseHttpMessageConverter;
+import org.springframework.web.client.RestClient;
+
+/** Builds the HTTP client for the identity provider, with its CA, a timeout and a size limit. */
+final class ProviderHttp {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int BODY_BYTES_MAX = 1 << 20;
+
+    private ProviderHttp() {}
+
+    /** @param authorities a PEM file, or empty */
+    static RestClient client(String authorities) {
+        HttpClient.Builder http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+        if (!authorities.isEmpty()) {
+            http.sslContext(trusting(authorities));
+        }
+        JdkClientHttpRequestFactory requests = new JdkClientHttpRequestFactory(http.build());
+        requests.setReadTimeout(TIMEOUT);
+        return RestClient.builder()
+                .requestFactory(requests)
+                .requestInterceptor(ProviderHttp::send)
+                .configureMessageConverters(converters -> converters
+                        .disableDefaults()
+                        .addCustomConverter(new FormHttpMessageConverter())
+                        .addCustomConverter(new OAuth2AccessTokenResponseHttpMessageConverter())
+                        .addCustomConverter(new StringHttpMessageConverter()))
+                .defaultStatusHandler(new OAuth2ErrorResponseErrorHandler())
+                .build();
+    }
+
+    private static SSLContext trusting(String file) {
+        try (InputStream pem = Files.newInputStream(Path.of(file))) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                store.setCertificateEntry("ca" + store.size(), each);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context;
+        } catch (IOException | GeneralSecurityException e) {
+            throw new ProviderException("LEVERET_OAUTH2_CA of the admin: " + Causes.cannotRead(file, e));
+        }
+    }
+
+    /** Only 400 and 401 carry an error of OAuth 2. */
+    private static ClientHttpResponse send(HttpRequest request, byte[] body, ClientHttpRequestExecution execution) {
+        try (ClientHttpResponse response = execution.execute(request, body)) {
+            int status = response.getStatusCode().value();
+            if (status != 200 && status != 400 && status != 401) {
+                throw failed("HTTP " + status + " from " + request.getURI());
+            }
+            byte[] bytes = response.getBody().readNBytes(BODY_BYTES_MAX + 1);
+            if (bytes.length > BODY_BYTES_MAX) {
+                throw failed("the response from " + request.getURI() + " exceeds the limit of 1 MiB");
+            }
+            return new Read(response.getStatusCode(), response.getHeaders(), new ByteArrayInputStream(bytes));
+        } catch (IOException e) {
+            throw failed(Causes.requestFailed(request.getURI(), TIMEOUT, e));
+        }
+    }
+
+    private static ProviderException failed(String reason) {
+        return new ProviderException("The identity provider is unavailable: " + reason + ".");
+    }
+
+    /** A response that is in memory. */
+    private record Read(HttpStatusCode status, HttpHeaders headers, InputStream body) implements ClientHttpResponse {
+        @Override
+        public HttpStatusCode getStatusCode() {
+            return status;
+        }
+
+        @Override
+        public String getStatusText() {
+            return "";
+        }
+
+        @Override
+        public HttpHeaders getHeaders() {
+            return headers;
+        }
+
+        @Override
+        public InputStream getBody() {
+            return body;
+        }
+
+        @Override
+        public void close() {
+            // The connection is released already.
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.leveret.admin.sso;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+
+/**
+ * The admin as a client of an identity provider. What is not set is empty.
+ *
+ * @param metadataUrl of the discovery document, if that is not in the usual place under {@code providerUrl}
+ * @param resourceServerId the audience that the nodes expect
+ * @param authorities a PEM file; without it, Java's trust store counts
+ */
+public record SsoSettings(
+        String clientId,
+        String clientSecret,
+        List<String> scopes,
+        String providerUrl,
+        String metadataUrl,
+        String resourceServerId,
+        String authorities) {
+
+    /** Whether the text is an absolute HTTP or HTTPS URL. */
+    public static boolean isUrl(String text) {
+        try {
+            URI url = new URI(text);
+            return url.getHost() != null && text.matches("https?://[!-~]+");
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    String discoveryUrl() {
+        return metadataUrl.isEmpty()
+                ? providerUrl.replaceFirst("/$", "") + "/.well-known/openid-configuration"
+                : metadataUrl;
+    }
+
+    @Override
+    public String toString() {
+        return "SsoSettings[" + clientId + " at " + providerUrl + "]";
+    }
+}
