@@ -35,12 +35,18 @@ public final class Balancer implements AutoCloseable {
         return start(cluster, configuration, port, environment);
     }
 
-    /** The proxy of the manual in front of the admin. @param certificate a PEM file with its key */
-    public static Balancer beforeAdmin(Cluster cluster, Path certificate) throws IOException {
+    /**
+     * The proxy of the manual in front of the admin.
+     *
+     * @param certificate a PEM file with its key
+     * @param more further lines for its backend
+     */
+    public static Balancer beforeAdmin(Cluster cluster, Path certificate, String more) throws IOException {
+        String manual = Files.readString(BrokerCluster.HOME.resolve("deploy/haproxy/management.cfg"));
         int port = FreePorts.choose(1).get(0);
         return start(
                 cluster,
-                BrokerCluster.HOME.resolve("deploy/haproxy/management.cfg"),
+                Files.writeString(cluster.folder().resolve("management.cfg"), manual + more),
                 port,
                 Map.of(
                         "LISTEN", "127.0.0.1:" + port,

@@ -363,7 +363,8 @@ public final class Cluster extends BrokerCluster {
     }
 
     private void launchAdmin(String name, int port, IntStream asked) throws IOException {
-        Map<String, String> environment = new HashMap<>();
+        Map<String, String> environment = new HashMap<>(settings);
+        environment.keySet().removeIf(each -> !each.matches("LEVERET_(ADMIN_OAUTH|OAUTH2)_.*"));
         environment.put("LEVERET_ADMIN_PORT", String.valueOf(port));
         if (settings.containsKey(CONFIG_DIR)) {
             environment.put(CONFIG_DIR, settings.get(CONFIG_DIR));

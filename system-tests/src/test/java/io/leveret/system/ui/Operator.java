@@ -94,6 +94,12 @@ final class Operator implements AutoCloseable {
         });
     }
 
+    /** Opens the panel with this title, unless it is open. */
+    void unfolds(String title) {
+        browser.findElements(By.xpath("//details[not(@open)]/summary[.='" + title + "']"))
+                .forEach(WebElement::click);
+    }
+
     /** Replaces the text of the field with this label, or chooses an option. */
     void enters(String label, String text) {
         WebElement field = browser.findElement(
@@ -120,6 +126,11 @@ final class Operator implements AutoCloseable {
 
     Set<Cookie> cookies() {
         return browser.manage().getCookies();
+    }
+
+    /** Those of all sites. */
+    void forgetsCookies() {
+        browser.executeCdpCommand("Network.clearBrowserCookies", Map.of());
     }
 
     void picture(String name) throws IOException {

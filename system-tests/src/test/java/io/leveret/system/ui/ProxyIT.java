@@ -23,7 +23,7 @@ class ProxyIT {
         Requirement.needs("haproxy", Balancer.PROGRAM, "-v");
         Cluster cluster = Cluster.shared();
         cluster.api("PUT", "/api/queues/%2F/proxied", "{\"durable\":true}");
-        try (Balancer proxy = Balancer.beforeAdmin(cluster, certificate(folder));
+        try (Balancer proxy = Balancer.beforeAdmin(cluster, certificate(folder), "");
                 Operator operator = new Operator(root(proxy))) {
             operator.logsInFor("/#/queues/%2F/proxied");
             operator.reads("h1", "proxied");
@@ -56,7 +56,7 @@ class ProxyIT {
         return "https://localhost:" + proxy.port() + "/mq";
     }
 
-    private static Path certificate(Path folder) throws Exception {
+    static Path certificate(Path folder) throws Exception {
         new Certificates(folder);
         return Files.writeString(
                 folder.resolve("proxy.pem"),
