@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param path of {@code enabled_plugins}; null if the node reads none
  * @param listed what that file has
  * @param byVariables the optional plugins that something other than the file enables
+ * @param offByVariables those that stay off whatever the file says
  */
-record PluginFile(@Nullable Path path, List<String> listed, List<String> byVariables) {
+record PluginFile(@Nullable Path path, List<String> listed, List<String> byVariables, List<String> offByVariables) {
 
     /** Without these, the node would warn that it has ports which the file does not ask for. */
     private static final List<String> OF_NEW_FILE = List.of("rabbitmq_management", "rabbitmq_prometheus");
@@ -35,7 +36,10 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
             List<String> listed = path == null || !Files.exists(path) ? OF_NEW_FILE : EnabledPlugins.read(path);
             List<String> byVariables = new ArrayList<>(Plugins.optionalIn(call.environment()));
             byVariables.removeAll(Plugins.optionalAmong(listed));
-            return new PluginFile(path, listed, byVariables);
+            List<String> off = Plugins.OPTIONAL.keySet().stream()
+                    .filter(each -> "false".equals(call.environment().get(Plugins.OPTIONAL.get(each))))
+                    .toList();
+            return new PluginFile(path, listed, byVariables, off);
         } catch (InvalidSettingsException e) {
             throw CtlFailure.error(CtlFailure.DATA, String.valueOf(e.getMessage()));
         }
@@ -45,11 +49,20 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
     List<String> enabled() {
         Set<String> all = new TreeSet<>(byVariables);
         all.addAll(Plugins.optionalAmong(listed));
+        all.removeAll(offByVariables);
         return List.copyOf(all);
     }
 
     /** Writes the file, if that changes anything. As in RabbitMQ, Web STOMP goes when STOMP goes. */
     PluginFile change(List<String> add, List<String> remove) {
+        for (String each : add) {
+            if (offByVariables.contains(each)) {
+                throw CtlFailure.error(
+                        CtlFailure.UNAVAILABLE,
+                        Plugins.OPTIONAL.get(each) + "=false keeps " + each
+                                + " off. Change that variable, and restart the node.");
+            }
+        }
         for (String each : remove) {
             if (byVariables.contains(each)) {
                 throw CtlFailure.error(
@@ -66,7 +79,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
         if (!next.equals(listed)) {
             write(next);
         }
-        return new PluginFile(path, next, byVariables);
+        return new PluginFile(path, next, byVariables, offByVariables);
     }
 
     /** In place, because the file may be mounted into a container. */

@@ -139,6 +139,9 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run(Map.of("LEVERET_STOMP", "true"), "disable", "rabbitmq_stomp")
                         .err())
                 .contains("is enabled by LEVERET_STOMP");
+        assertThat(run(Map.of("LEVERET_STOMP", "false"), "enable", "rabbitmq_stomp")
+                        .err())
+                .contains("LEVERET_STOMP=false keeps");
     }
 
     @Test
