@@ -46,8 +46,10 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private final Subscriptions subscriptions;
     private final Sends sends;
 
-    /** The frame that an error is about. */
-    private @Nullable Frame current;
+    /** Of the frame that an error is about. The frame is not kept, because an idle connection would hold its body. */
+    private @Nullable String currentReceipt;
+
+    private @Nullable String currentTransaction;
 
     private Cancellable timer = () -> {};
     private boolean isReleasePlanned;
@@ -111,7 +113,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     void afterFrames(Runnable task) {
         commands.offer(
                 (Runnable) () -> {
-                    current = null;
+                    currentReceipt = null;
                     task.run();
                 },
                 0);
@@ -125,7 +127,8 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             ((Runnable) command).run();
             return;
         }
-        current = frame;
+        currentReceipt = frame.header(Frame.RECEIPT);
+        currentTransaction = frame.header(Frame.TRANSACTION);
         if (receipts.isFull()) {
             afterConfirms(() -> run(frame));
             return;
@@ -152,10 +155,8 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     /** An error within a transaction closes the connection, because its COMMIT would publish only a part. */
     @Override
     public void failed(Throwable cause) {
-        Frame frame = current;
-        StompException fault =
-                StompException.of(cause).with("receipt-id", frame == null ? null : frame.header(Frame.RECEIPT));
-        if (fault.isFatal() || (frame != null && transactions.has(frame))) {
+        StompException fault = StompException.of(cause).with("receipt-id", currentReceipt);
+        if (fault.isFatal() || transactions.isOpen(currentTransaction)) {
             fail(fault);
             return;
         }
@@ -166,7 +167,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
                     context.name(),
                     fault.forLog());
         }
-        receipts.add(frame == null ? 0 : frame.memoryBytes(), () -> out.error(fault));
+        receipts.add(fault.detail().length() + String.valueOf(currentReceipt).length(), () -> out.error(fault));
     }
 
     /** Takes no further frame, and closes the connection after the RECEIPTs of the earlier ones. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open transactions of one connection, by name. Unlike in AMQP there may be several, with other frames between theirs.
@@ -50,9 +51,8 @@ final class Transactions {
         session.done(frame);
     }
 
-    /** Whether the frame names an open transaction. */
-    boolean has(Frame frame) {
-        return open.containsKey(frame.header(Frame.TRANSACTION));
+    boolean isOpen(@Nullable String name) {
+        return name != null && open.containsKey(name);
     }
 
     /** Whether the frame must wait for a commit. Refuses one that names an unknown transaction. */

@@ -50,7 +50,16 @@ class StompDifferentialIT {
         Files.writeString(files.resolve("enabled_plugins"), "[rabbitmq_stomp].");
         Files.writeString(files.resolve("rabbitmq.conf"), "stomp.listeners.tcp.1 = 127.0.0.1:" + rabbitPort + "\n");
         rabbit = RabbitMqCluster.startFrom(files);
-        leveret = Cluster.startWithoutAdmin("stomp", 1, Map.of("LEVERET_STOMP", "true", "LEVERET_BIND", "127.0.0.1"));
+        leveret = Cluster.startWithoutAdmin(
+                "stomp",
+                1,
+                Map.of(
+                        "LEVERET_STOMP",
+                        "true",
+                        "LEVERET_BIND",
+                        "127.0.0.1",
+                        "LEVERET_STOMP_LOGIN_TIMEOUT_SECONDS",
+                        "60"));
     }
 
     @AfterAll

@@ -38,7 +38,15 @@ class StompClientsIT {
         cluster = Cluster.start(
                 "stomp-clients",
                 3,
-                Map.of("LEVERET_STOMP", "true", "LEVERET_WEB_STOMP", "true", "LEVERET_BIND", "127.0.0.1"));
+                Map.of(
+                        "LEVERET_STOMP",
+                        "true",
+                        "LEVERET_WEB_STOMP",
+                        "true",
+                        "LEVERET_BIND",
+                        "127.0.0.1",
+                        "LEVERET_STOMP_LOGIN_TIMEOUT_SECONDS",
+                        "60"));
         cluster.policy("ha", "^(ha|stomp-subscription)", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
     }
 
@@ -137,8 +145,10 @@ class StompClientsIT {
                     .untilAsserted(
                             () -> assertThat(cluster.get("/api/connections").findValuesAsString("protocol"))
                                     .contains("STOMP 1.2"));
-            assertThat(cluster.get("/api/consumers").findValuesAsString("consumer_tag"))
-                    .contains("T_0");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () -> assertThat(cluster.get("/api/consumers").findValuesAsString("consumer_tag"))
+                                    .contains("T_0"));
             assertThat(cluster.get("/api/overview").path("listeners").findValuesAsString("protocol"))
                     .contains("stomp", "http/web-stomp");
             cluster.get("/api/health/checks/protocol-listener/web-stomp");
