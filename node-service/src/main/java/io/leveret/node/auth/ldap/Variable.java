@@ -14,8 +14,6 @@ enum Variable {
     NAME("name"),
     PERMISSION("permission"),
     ROUTING_KEY("routing_key"),
-    TOPIC_USERNAME("variable_map.username"),
-    TOPIC_VHOST("variable_map.vhost"),
     /** RabbitMQ sets the last two only for MQTT, so here they never have a value. */
     CLIENT_ID("client_id"),
     TOPIC_CLIENT_ID("variable_map.client_id");

@@ -45,8 +45,6 @@ record Variables(String user, @Nullable String dn, @Nullable Question question, 
             case PERMISSION -> isResource ? asked.permission().word() : null;
             case NAME -> isResource && !isAnyName ? asked.name() : null;
             case ROUTING_KEY -> isTopic && !isAnyName ? asked.routingKey() : null;
-            case TOPIC_USERNAME -> isTopic ? user : null;
-            case TOPIC_VHOST -> isTopic ? asked.vhost().value() : null;
             default -> null;
         };
     }

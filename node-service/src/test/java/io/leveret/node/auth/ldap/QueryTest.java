@@ -174,6 +174,7 @@ class QueryTest {
             {in_group}                            | expected {in_group, DN[, Attribute]}
             {exists,cn}                           | at cn: expected text
             {exists,"cn=${user}"}                 | unknown variable 'user'
+            {equals,"${variable_map.username}",""} | unknown variable 'variable_map.username'
             {'and',{constant,true}}               | expected a list
             {for,[{name,"a",{constant,true}}]}    | expected <<"a">>
             {for,[{permission,"read",{constant,true}}]} | expected configure or write or read
