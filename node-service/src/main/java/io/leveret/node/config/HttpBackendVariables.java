@@ -39,7 +39,8 @@ final class HttpBackendVariables {
                 address(settings, "LEVERET_AUTH_HTTP_TOPIC_URL", "topic"),
                 timeout(settings, "LEVERET_AUTH_HTTP_CONNECT_TIMEOUT_MILLIS", 3_000),
                 timeout(settings, "LEVERET_AUTH_HTTP_REQUEST_TIMEOUT_MILLIS", 5_000),
-                tls(settings));
+                tls(settings),
+                TlsSettings.versions(settings, "LEVERET_AUTH_HTTP_TLS_VERSIONS"));
         return clock -> new HttpBackend(service, clock);
     }
 

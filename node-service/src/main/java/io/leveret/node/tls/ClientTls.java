@@ -84,7 +84,10 @@ public record ClientTls(
 
     /** Performs the handshake on a connected socket. */
     public SSLSocket connect(Socket plain, String host, int port) throws IOException {
-        SSLSocket socket = layer(plain, host, port);
+        return handshake(layer(plain, host, port));
+    }
+
+    private SSLSocket handshake(SSLSocket socket) throws IOException {
         socket.startHandshake();
         checkDepth(socket.getSession());
         return socket;
@@ -92,16 +95,18 @@ public record ClientTls(
 
     /** For a library that performs the handshake itself, on a connected socket. Call {@link #checkDepth} afterwards. */
     public SSLSocketFactory sockets(List<String> versions) {
-        return new LayeredSockets((plain, host, port) -> {
-            SSLSocket socket = layer(plain, host, port);
-            socket.setEnabledProtocols(versions.toArray(String[]::new));
-            return socket;
-        });
+        return new LayeredSockets((plain, host, port) -> layer(plain, host, port, versions));
     }
 
     /** The name that the certificate of this host must have; null if none is checked. */
     public @Nullable String verifiedName(String host) {
         return !isVerifying || NO_NAME.equals(serverName) ? null : serverName == null ? host : serverName;
+    }
+
+    private SSLSocket layer(Socket plain, String host, int port, List<String> versions) throws IOException {
+        SSLSocket socket = layer(plain, host, port);
+        socket.setEnabledProtocols(versions.toArray(String[]::new));
+        return socket;
     }
 
     private SSLSocket layer(Socket plain, String host, int port) throws IOException {
@@ -143,12 +148,13 @@ public record ClientTls(
 
     /** Makes a request use these settings. */
     public void applyTo(HttpsURLConnection request) {
-        forRequests().accept(request);
+        forRequests(TlsProtocols.VERSIONS).accept(request);
     }
 
     /** The same for any number of requests, which then share their idle connections. */
-    public Consumer<HttpsURLConnection> forRequests() {
-        LayeredSockets sockets = new LayeredSockets(this::connect);
+    public Consumer<HttpsURLConnection> forRequests(List<String> versions) {
+        LayeredSockets sockets =
+                new LayeredSockets((plain, host, port) -> handshake(layer(plain, host, port, versions)));
         return request -> {
             request.setSSLSocketFactory(sockets);
             // The handshake has checked the name, if it is to be checked.

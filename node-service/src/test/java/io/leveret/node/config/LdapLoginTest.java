@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSearchRequest;
 import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSimpleBindRequest;
 import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.Modification;
 import com.unboundid.ldap.sdk.ModificationType;
+import com.unboundid.ldap.sdk.ResultCode;
 import io.leveret.model.VhostName;
 import io.leveret.model.settings.RabbitMqSettings;
 import io.leveret.node.broker.auth.Account;
@@ -48,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From RabbitMQ's files to a bind, with the library's own server. The system tests use OpenLDAP, and compare with RabbitMQ. */
 class LdapLoginTest {
@@ -72,11 +75,13 @@ class LdapLoginTest {
 
     private final class Server extends InMemoryOperationInterceptor {
         private final List<String> binds = new CopyOnWriteArrayList<>();
+        private final List<String> passwords = new CopyOnWriteArrayList<>();
         private final InMemoryDirectoryServer directory;
         /** Binds on these connections get no answer. */
         private volatile Predicate<Long> isSilent = any -> false;
 
         private volatile long lastConnection;
+        private volatile ResultCode searchError;
 
         Server(String host) throws Exception {
             this(InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getByName(host), port, null));
@@ -104,9 +109,17 @@ class LdapLoginTest {
         @Override
         public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest request) {
             binds.add(request.getRequest().getBindDN());
+            passwords.add(request.getRequest().getPassword().stringValue());
             lastConnection = request.getConnectionID();
             if (isSilent.test(lastConnection)) {
                 end.join();
+            }
+        }
+
+        @Override
+        public void processSearchRequest(InMemoryInterceptedSearchRequest request) throws LDAPException {
+            if (searchError != null) {
+                throw new LDAPException(searchError);
             }
         }
 
@@ -265,6 +278,76 @@ class LdapLoginTest {
         server.changePassword("uid=service,o=test");
         open("", SERVICE);
         expectOutage("ann@test", "the bind of auth_ldap.dn_lookup_bind failed: invalid credentials");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dn_lookup_bind", "other_bind"})
+    void aWrongServicePasswordIsTriedOnceAMinuteAtOneServer(String setting) throws Exception {
+        String service = "uid=service,o=test";
+        Server first = new Server("127.0.0.1");
+        Server second = new Server("127.0.0.2");
+        open("auth_ldap.servers.2 = 127.0.0.2", SERVICE + ", {" + setting + ", {\"" + service + "\", \"other\"}}");
+        String reason = "the bind of auth_ldap." + setting + " failed: invalid credentials";
+
+        for (int minute = 1; minute <= 2; minute++) {
+            Stream.generate(() -> backend.authenticate("ann@test", "ann-secret".getBytes(UTF_8), notes::add))
+                    .limit(20)
+                    .toList()
+                    .forEach(each -> assertThatThrownBy(() -> result(each)).hasMessageContaining(reason));
+            now.addAndGet(59_999);
+            expectOutage("ann@test", reason);
+            assertThat(first.passwords).filteredOn("other"::equals).hasSize(minute);
+            assertThat(second.binds).isEmpty();
+            now.incrementAndGet();
+        }
+
+        first.directory.modify(service, new Modification(ModificationType.ADD, "userPassword", "other"));
+        result(backend.probe());
+        account("ann@test", "ann-secret");
+    }
+
+    @Test
+    void aFailingSearchOfTheUserIsAnOutageButAnEmptyOneIsNot() throws Exception {
+        new Server("127.0.0.1");
+        String lookup = PATTERN + "auth_ldap.dn_lookup_attribute = mail\nauth_ldap.dn_lookup_base = ";
+        open(lookup + "ou=gone,o=test", "");
+        assertThatThrownBy(() -> logIn("ann", "ann-secret"))
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining("dn_lookup_base failed: no such object");
+        expectRefusal("ann", "wrong", "invalid credentials");
+
+        open("", SERVICE);
+        expectRefusal("uid=nobody,o=test", "ann-secret", "invalid credentials");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            ints = {
+                ResultCode.TIME_LIMIT_EXCEEDED_INT_VALUE,
+                ResultCode.ADMIN_LIMIT_EXCEEDED_INT_VALUE,
+                ResultCode.OPERATIONS_ERROR_INT_VALUE
+            })
+    void aQueryThatTheServerGivesUpOnIsAnOutage(int code) throws Exception {
+        Server server = new Server("127.0.0.1");
+        open(PATTERN, IN_GROUP + ", {tag_queries, [{administrator, {in_group, \"cn=admins,o=test\"}}]}");
+        Account ann = account("ann", "ann-secret");
+        server.searchError = ResultCode.valueOf(code);
+
+        assertThatThrownBy(() -> logIn("ann", "ann-secret"))
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining("a search failed: " + server.searchError.getName());
+        assertThatThrownBy(() -> enters(ann)).isInstanceOf(BackendUnavailableException.class);
+    }
+
+    @Test
+    void anAttributeComesFromTheFirstEntryOfTheSubtreeThatHasIt() throws Exception {
+        new Server("127.0.0.1").directory.add("dn: cn=job," + ANN, "objectClass: top", "title: temp", "mail: job@test");
+        open(PATTERN, """
+                {tag_queries, [{administrator, {'not', {equals, {attribute, "${user_dn}", "title"}, "temp"}}},
+                               {monitoring, {equals, {attribute, "${user_dn}", "mail"}, "job@test"}}]}""");
+
+        assertThat(account("ann", "ann-secret").tags()).isEmpty();
+        assertThat(account("bob", "bob-secret").tags()).containsExactly("administrator");
     }
 
     @Test

@@ -107,7 +107,7 @@ final class ClassicFormat {
             if (each instanceof Tuple pair && isPair(pair)) {
                 String key = prefix + pair.elements().get(0).word();
                 String renamed = RENAMED.getOrDefault(key, key);
-                into.clear(renamed);
+                clear(renamed);
                 OAuthKeys.clearFor(renamed, into);
                 try {
                     add(file + ":" + pair.line(), renamed, pair.elements().get(1));
@@ -118,6 +118,15 @@ final class ClassicFormat {
                 faults.add(file + ":" + (each instanceof Tuple tuple ? tuple.line() : 1) + " a setting of " + name
                         + " should be {key, value}");
             }
+        }
+    }
+
+    private void clear(String key) {
+        // In RabbitMQ this is a setting of its own, ssl_hostname_verification.
+        Setting kept = key.matches("auth_(ldap|http)\\.ssl_options") ? into.get(key + ".hostname_verification") : null;
+        into.clear(key);
+        if (kept != null) {
+            into.put(kept);
         }
     }
 

@@ -49,6 +49,20 @@ class LdapKeysTest {
     }
 
     @Test
+    void sslOptionsReplaceAllButTheHostnameVerification() throws IOException {
+        String conf = "auth_backends.1 = ldap\nauth_ldap.ssl_options.depth = 1\n";
+        String options = "{ssl_options, [{verify, verify_peer}]}";
+
+        assertThat(read(conf + "auth_ldap.ssl_options.hostname_verification = wildcard", options)
+                        .environment())
+                .containsEntry("LEVERET_LDAP_TLS_HOSTNAME_VERIFICATION", "wildcard")
+                .doesNotContainKey("LEVERET_LDAP_TLS_DEPTH");
+        assertThat(read(conf, "{ssl_hostname_verification, wildcard}, " + options)
+                        .environment())
+                .containsEntry("LEVERET_LDAP_TLS_HOSTNAME_VERIFICATION", "wildcard");
+    }
+
+    @Test
     void serversWithoutTheBackendGetARemark() throws IOException {
         String server = "auth_ldap.servers.1 = a\nauth_cache.cached_backend = ldap\n";
 

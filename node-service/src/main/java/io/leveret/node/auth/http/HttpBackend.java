@@ -27,14 +27,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks an HTTP service with RabbitMQ's four requests. Any response but "allow" or "deny" counts as an outage. No reason
- * quotes a response, because it may echo the password. Any thread. Bound: {@value #OPEN_MAX} open requests.
+ * Asks an HTTP service with RabbitMQ's four requests. A response that neither allows nor refuses counts as an outage. No
+ * reason quotes a response, because it may echo the password. Any thread. Bound: {@value #OPEN_MAX} open requests.
  */
 public final class HttpBackend implements AuthBackend {
     static final int OPEN_MAX = 32;
     static final int BODY_BYTES_MAX = 16 << 10;
 
     private static final Set<Integer> SUCCESS = Set.of(200, 201);
+    /** A client's name or password can cause these, so they must be throttled, and must not look like an outage. */
+    private static final Set<Integer> LOGIN_REFUSED = Set.of(400, 401, 403, 414, 431);
     /** A proxy answers so for a service that is down. */
     private static final Set<Integer> DOWN = Set.of(502, 503, 504);
 
@@ -50,7 +52,11 @@ public final class HttpBackend implements AuthBackend {
         this.settings = settings;
         this.currentTimeMillis = currentTimeMillis;
         this.client = new WebClient(
-                HTTP, settings.tls(), settings.connectTimeout(), settings.requestTimeout(), BODY_BYTES_MAX);
+                HTTP,
+                settings.tls().forRequests(settings.tlsVersions()),
+                settings.connectTimeout(),
+                settings.requestTimeout(),
+                BODY_BYTES_MAX);
     }
 
     @Override
@@ -80,6 +86,9 @@ public final class HttpBackend implements AuthBackend {
             form.add("password", password);
         }
         return request(settings.user(), form).thenApply(response -> {
+            if (LOGIN_REFUSED.contains(response.status())) {
+                return new LoginResult.Refused(settings.user() + " answered HTTP " + response.status());
+            }
             String answer = answer(settings.user(), response);
             if (DENY.matcher(answer).matches()) {
                 return new LoginResult.Refused(settings.user() + " answered deny");

@@ -3,6 +3,7 @@ package io.leveret.node.auth.http;
 import io.leveret.node.auth.web.WebAddress;
 import io.leveret.node.tls.ClientTls;
 import java.time.Duration;
+import java.util.List;
 
 /** The service that {@code auth_http.*} describes. */
 public record HttpSettings(
@@ -13,4 +14,5 @@ public record HttpSettings(
         WebAddress topic,
         Duration connectTimeout,
         Duration requestTimeout,
-        ClientTls tls) {}
+        ClientTls tls,
+        List<String> tlsVersions) {}

@@ -14,6 +14,7 @@ import com.unboundid.ldap.sdk.SearchScope;
 import com.unboundid.ldap.sdk.SimpleBindRequest;
 import io.leveret.model.Causes;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -37,6 +38,10 @@ final class Connection implements Directory {
             ResultCode.CONFIDENTIALITY_REQUIRED,
             ResultCode.STRONG_AUTH_REQUIRED);
 
+    /** The server has given up on a search, which says nothing about the entry. */
+    private static final Set<ResultCode> UNANSWERED =
+            Set.of(ResultCode.TIME_LIMIT_EXCEEDED, ResultCode.ADMIN_LIMIT_EXCEEDED, ResultCode.OPERATIONS_ERROR);
+
     private final LDAPConnection ldap;
     private final Socket plain;
     private final Duration timeout;
@@ -48,11 +53,15 @@ final class Connection implements Directory {
         this.timeout = timeout;
     }
 
+    InetAddress address() {
+        return plain.getInetAddress();
+    }
+
     Identity identity() {
         return identity;
     }
 
-    /** @throws RejectedException when the server refuses a user. A refused service account is a failure of the server. */
+    /** @throws RejectedException when the server refuses any but an anonymous bind */
     void bind(Identity as) throws RejectedException {
         // A failed bind leaves the connection anonymous.
         identity = Identity.ANONYMOUS;
@@ -63,53 +72,58 @@ final class Connection implements Directory {
             RejectedException rejection = rejection(e);
             if (as.isUser()) {
                 throw new RejectedException("the bind as " + as + " failed: " + rejection.reason());
-            } else if (!as.equals(Identity.ANONYMOUS)) {
-                throw new ServerFailedException(
-                        "the bind of " + as.setting() + " failed: " + rejection.reason(), false);
+            } else if (as.isService()) {
+                throw rejection;
             }
         }
     }
 
     @Override
     public Found search(String base, Depth depth, String attribute, List<String> values) throws RejectedException {
-        SearchScope scope = switch (depth) {
-            case BASE -> SearchScope.BASE;
-            case ONE_LEVEL -> SearchScope.ONE;
-            case SUBTREE -> SearchScope.SUB;
-        };
         List<Filter> any = values.stream()
                 .map(each -> Filter.createEqualityFilter(attribute, each))
                 .toList();
         SearchResult result = search(
-                base, scope, any.size() == 1 ? any.get(0) : Filter.createORFilter(any), SearchRequest.NO_ATTRIBUTES);
+                base, depth, any.size() == 1 ? any.get(0) : Filter.createORFilter(any), SearchRequest.NO_ATTRIBUTES);
         return new Found(
                 result.getSearchEntries().stream().map(SearchResultEntry::getDN).toList(),
                 result.getResultCode().equals(ResultCode.SUCCESS));
     }
 
     @Override
-    public Map<String, List<String>> read(String dn, String attribute) throws RejectedException {
-        List<SearchResultEntry> entries = search(
-                        dn, SearchScope.BASE, Filter.createPresenceFilter("objectClass"), attribute)
-                .getSearchEntries();
-        if (entries.isEmpty()) {
-            throw new RejectedException("the server hides the entry");
-        }
+    public Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException {
+        SearchResult result = search(dn, depth, Filter.createPresenceFilter("objectClass"), attribute);
         Map<String, List<String>> values = new LinkedHashMap<>();
-        for (Attribute each : entries.get(0).getAttributes()) {
-            values.put(each.getName(), List.of(each.getValues()));
+        for (SearchResultEntry entry : result.getSearchEntries()) {
+            for (Attribute each : entry.getAttributes()) {
+                values.put(each.getName(), List.of(each.getValues()));
+            }
+            if (!values.isEmpty()) {
+                return values;
+            }
+        }
+        if (!result.getResultCode().equals(ResultCode.SUCCESS)) {
+            throw new RejectedException(result.getResultCode().getName());
+        } else if (result.getSearchEntries().isEmpty()) {
+            throw new RejectedException("the server hides the entry");
         }
         return values;
     }
 
-    private SearchResult search(String base, SearchScope scope, Filter filter, String attribute)
-            throws RejectedException {
+    private SearchResult search(String base, Depth depth, Filter filter, String attribute) throws RejectedException {
+        SearchScope scope = switch (depth) {
+            case BASE -> SearchScope.BASE;
+            case ONE_LEVEL -> SearchScope.ONE;
+            case SUBTREE -> SearchScope.SUB;
+        };
         try {
             return ldap.search(new SearchRequest(
                     base, scope, DereferencePolicy.ALWAYS, NestedGroups.GROUPS_MAX, 0, false, filter, attribute));
         } catch (LDAPSearchException e) {
             if (e.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED)) {
                 return e.getSearchResult();
+            } else if (UNANSWERED.contains(e.getResultCode())) {
+                throw new ServerFailedException("a search failed: " + words(e), false);
             }
             throw rejection(e);
         }
@@ -119,7 +133,7 @@ final class Connection implements Directory {
         if (ResultCode.isClientSideResultCode(e.getResultCode()) || OUTAGES.contains(e.getResultCode())) {
             throw failure(e);
         }
-        return new RejectedException(words(e));
+        return new RejectedException(words(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
     }
 
     /** The library's own messages repeat the request and its version, so this words the cause. */

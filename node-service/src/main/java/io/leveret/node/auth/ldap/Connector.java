@@ -27,6 +27,7 @@ final class Connector {
 
     private final ServerSettings settings;
     private final int timeoutMillis;
+    private final AddressOrder order = new AddressOrder();
 
     Connector(ServerSettings settings) {
         this.settings = settings;
@@ -37,7 +38,7 @@ final class Connector {
     Connection open(String host) {
         Socket plain;
         try {
-            plain = connect(InetAddress.getAllByName(host));
+            plain = connect(order.toTry(List.of(InetAddress.getAllByName(host))));
         } catch (IOException e) {
             throw new ServerFailedException(Causes.describe(e), false);
         }
@@ -56,23 +57,29 @@ final class Connector {
             }
             return connection;
         } catch (IOException | LDAPException e) {
+            tryLast(connection.address());
             connection.close();
             throw connection.failure(e);
         }
     }
 
-    /** The name of an Active Directory domain has an address for each of its controllers. */
-    private Socket connect(InetAddress[] addresses) throws IOException {
+    /** After a failure, new connections prefer the other addresses of its host. */
+    void tryLast(InetAddress address) {
+        order.tryLast(address);
+    }
+
+    private Socket connect(List<InetAddress> addresses) throws IOException {
         for (int i = 0; ; i++) {
             Socket socket = new Socket();
             try {
                 socket.connect(
-                        new InetSocketAddress(addresses[i], settings.port()),
-                        Math.max(1, timeoutMillis / addresses.length));
+                        new InetSocketAddress(addresses.get(i), settings.port()),
+                        Math.max(1, timeoutMillis / addresses.size()));
                 return socket;
             } catch (IOException e) {
                 socket.close();
-                if (i == addresses.length - 1) {
+                tryLast(addresses.get(i));
+                if (i == addresses.size() - 1) {
                     throw e;
                 }
             }

@@ -17,6 +17,6 @@ interface Directory {
     /** The entries whose attribute has one of these values. */
     Found search(String base, Depth depth, String attribute, List<String> values) throws RejectedException;
 
-    /** The values of an entry's attribute, under the name that the server gives it. It is empty if the entry has none. */
-    Map<String, List<String>> read(String dn, String attribute) throws RejectedException;
+    /** The values of the first entry that has the attribute, under the name that the server gives it. Empty if none has it. */
+    Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException;
 }

@@ -61,7 +61,8 @@ final class Evaluation {
             return new Texts(List.of(), dn == null ? lacksValue(entry) : Outcome.UNKNOWN);
         }
         try {
-            Map<String, List<String>> found = directory.read(dn, name);
+            // As in RabbitMQ, an entry below the DN may have the attribute.
+            Map<String, List<String>> found = directory.read(dn, Directory.Depth.SUBTREE, name);
             if (!found.isEmpty() && !found.containsKey(name)) {
                 return new Texts(
                         List.of(), misspelt(name, found.keySet().iterator().next()));
@@ -77,7 +78,7 @@ final class Evaluation {
 
     Outcome exists(Template entry) {
         return ask(entry, (dn, server) -> {
-            server.read(dn, "objectClass");
+            server.read(dn, Directory.Depth.BASE, "objectClass");
             return noted(Outcome.YES, dn + " exists");
         });
     }

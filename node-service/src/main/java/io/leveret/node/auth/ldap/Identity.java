@@ -33,6 +33,10 @@ public record Identity(
         return setting == null;
     }
 
+    boolean isService() {
+        return !isUser() && !equals(ANONYMOUS);
+    }
+
     /** The two settings often name one account. */
     boolean bindsLike(Identity other) {
         return name.equals(other.name) && password.equals(other.password);

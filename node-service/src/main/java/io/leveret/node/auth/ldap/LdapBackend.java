@@ -94,11 +94,8 @@ final class LdapBackend implements AuthBackend {
         Identity searcher = lookup == null ? null : lookup.account();
         // As in RabbitMQ, a login by certificate skips the lookup before the bind.
         if (lookup != null && searcher != null && login.identity().isUser()) {
-            String dn = asService(
-                    request,
-                    Purpose.SEARCH,
-                    searcher,
-                    connection -> find(lookup, login.filled(), connection, login.notes()));
+            String dn = request.call(
+                    Purpose.SEARCH, searcher, connection -> find(lookup, login.filled(), connection, login.notes()));
             return bind(login, new Identity(dn, login.identity().password(), null), any -> dn, request);
         }
         return bind(
@@ -124,23 +121,14 @@ final class LdapBackend implements AuthBackend {
         return request.call(Purpose.SEARCH, otherBind, connection -> accept(login, found, connection));
     }
 
-    /** An error of a service account is the operator's, and says nothing about a password. */
-    private static <T> T asService(Request request, Purpose purpose, Identity account, ServerPool.Work<T> work) {
-        try {
-            return request.call(purpose, account, work);
-        } catch (RejectedException e) {
-            throw ServerPool.unavailable(e.reason());
-        }
-    }
-
     /** Without exactly one entry, RabbitMQ takes the searched value for the DN, and so users can also log in with their DN. */
-    private static String find(Lookup lookup, String value, Directory directory, Consumer<String> notes)
-            throws RejectedException {
+    private static String find(Lookup lookup, String value, Directory directory, Consumer<String> notes) {
         Directory.Found found;
         try {
             found = directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
         } catch (RejectedException e) {
-            throw new RejectedException("the search in auth_ldap.dn_lookup_base failed: " + e.reason());
+            // This is the operator's to mend, and says nothing about a password.
+            throw ServerPool.unavailable("the search in auth_ldap.dn_lookup_base failed: " + e.reason());
         }
         if (found.isComplete() && found.dns().size() == 1) {
             return found.dns().get(0);
@@ -181,21 +169,28 @@ final class LdapBackend implements AuthBackend {
     /** It also tries the service accounts and the lookup, without which nobody logs in. */
     @Override
     public CompletionStage<Void> probe() {
+        return servers.submit(this::tryAccounts).thenAccept(any -> {});
+    }
+
+    private boolean tryAccounts(Request request) {
         Lookup lookup = logins.lookup();
         Identity searcher = lookup == null ? null : lookup.account();
         Identity otherBind = logins.otherBind();
         Identity first = searcher != null ? searcher : otherBind != null ? otherBind : Identity.ANONYMOUS;
-        ServerPool.Work<Boolean> check = connection -> {
-            if (lookup != null && searcher != null) {
-                find(lookup, "leveret-probe", connection, note -> {});
-            }
+        try {
+            request.call(Purpose.PROBE, first, connection -> {
+                if (lookup != null && searcher != null) {
+                    find(lookup, "leveret-probe", connection, note -> {});
+                }
+                return true;
+            });
             if (otherBind != null && !otherBind.bindsLike(first)) {
-                connection.bind(otherBind);
+                request.call(Purpose.LOGIN, otherBind, connection -> true);
             }
             return true;
-        };
-        return servers.submit(request -> asService(request, Purpose.PROBE, first, check))
-                .thenAccept(any -> {});
+        } catch (RejectedException e) {
+            throw ServerPool.unavailable(e.reason());
+        }
     }
 
     @Override

@@ -38,6 +38,7 @@ final class ServerPool implements AutoCloseable {
     private final ServerSettings settings;
     private final LongSupplier clock;
     private final Connector connector;
+    private final ServiceBinds serviceBinds;
     private final List<Server> servers;
     private final WorkerPool workers;
     private volatile boolean isClosed;
@@ -61,6 +62,7 @@ final class ServerPool implements AutoCloseable {
         this.settings = settings;
         this.clock = currentTimeMillis;
         this.connector = new Connector(settings);
+        this.serviceBinds = new ServiceBinds(currentTimeMillis);
         this.servers = settings.hosts().stream().map(Server::new).toList();
         this.workers = new WorkerPool("ldap", settings.poolSize(), WAITING_MAX);
     }
@@ -102,9 +104,12 @@ final class ServerPool implements AutoCloseable {
         /**
          * Binds and does the work on the first server that answers. The work may run more than once.
          *
-         * @throws BackendUnavailableException with the failure of each server
+         * @throws BackendUnavailableException with the failure of each server, or at once for a service account's wrong password
          */
         <T> T call(Purpose purpose, Identity as, Work<T> work) throws RejectedException {
+            if (as.isService()) {
+                serviceBinds.check(as);
+            }
             Deque<Server> untried = inOrder(purpose);
             Set<Server> retried = new HashSet<>();
             Map<Server, String> failures = new LinkedHashMap<>();
@@ -152,13 +157,20 @@ final class ServerPool implements AutoCloseable {
             try {
                 if (purpose != Purpose.SEARCH || !connection.identity().bindsLike(as) || isOlder(boundAt, BIND_VALID)) {
                     boundAt = clock.getAsLong();
-                    connection.bind(as);
+                    if (as.isService()) {
+                        serviceBinds.bind(connection, server.host, as);
+                    } else {
+                        connection.bind(as);
+                    }
                 }
                 T result = work.on(connection);
                 isUsable = true;
                 return result;
             } catch (RejectedException e) {
                 isUsable = true;
+                throw e;
+            } catch (ServerFailedException e) {
+                connector.tryLast(connection.address());
                 throw e;
             } finally {
                 if (isUsable) {

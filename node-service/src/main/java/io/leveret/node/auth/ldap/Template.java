@@ -63,6 +63,7 @@ public final class Template {
         StringBuilder text = new StringBuilder();
         // Before any "attribute=", the value is a whole DN or a name in another form, and so is not escaped.
         boolean isAttributeValue = false;
+        boolean isQuoted = false;
         for (int i = 0; i < variables.size(); i++) {
             String value = values.apply(variables.get(i));
             if (value == null) {
@@ -71,7 +72,11 @@ public final class Template {
             text.append(literals.get(i));
             isAttributeValue |= syntax == Syntax.DN && literals.get(i).contains("=");
             if (syntax == Syntax.REGEX) {
+                // An open \Q is closed around the value, which could have a \E of its own.
+                isQuoted = endsQuoted(literals.get(i), isQuoted);
+                text.append(isQuoted ? "\\E" : "");
                 appendToRegex(value, text);
+                text.append(isQuoted ? "\\Q" : "");
             } else if (isAttributeValue && variables.get(i) != Variable.USER_DN) {
                 appendToDn(value, text);
             } else {
@@ -79,6 +84,17 @@ public final class Template {
             }
         }
         return text.append(literals.get(variables.size())).toString();
+    }
+
+    private static boolean endsQuoted(String regex, boolean beginsQuoted) {
+        boolean isQuoted = beginsQuoted;
+        int at = 0;
+        while (at < regex.length()) {
+            boolean isSwitch = regex.startsWith(isQuoted ? "\\E" : "\\Q", at);
+            at += isSwitch || (!isQuoted && regex.charAt(at) == '\\') ? 2 : 1;
+            isQuoted ^= isSwitch;
+        }
+        return isQuoted;
     }
 
     /** Unlike {@link Pattern#quote}, this also works in a character class. */

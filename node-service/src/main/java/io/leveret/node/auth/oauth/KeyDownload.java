@@ -5,6 +5,7 @@ import io.leveret.node.auth.web.WebAddress;
 import io.leveret.node.auth.web.WebClient;
 import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendUnavailableException;
+import io.leveret.node.tls.TlsProtocols;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +27,12 @@ final class KeyDownload {
 
     KeyDownload(ResourceServer.Provider provider) {
         this.provider = provider;
-        this.client = new WebClient(AuthBackend.OAUTH2, provider.tls(), CONNECT_TIMEOUT, READ_TIMEOUT, BODY_BYTES_MAX);
+        this.client = new WebClient(
+                AuthBackend.OAUTH2,
+                provider.tls().forRequests(TlsProtocols.VERSIONS),
+                CONNECT_TIMEOUT,
+                READ_TIMEOUT,
+                BODY_BYTES_MAX);
     }
 
     /** The public signing keys by their ids. */
@@ -56,7 +62,7 @@ final class KeyDownload {
     }
 
     private WebAddress discover() {
-        String issuer = Objects.requireNonNull(provider.issuer()).replaceFirst("/?(\\?.*)?$", "");
+        String issuer = Objects.requireNonNull(provider.issuer()).replaceFirst("/$", "");
         WebAddress address = WebAddress.parse(issuer + "/.well-known/openid-configuration");
         if (!(field(address, "jwks_uri") instanceof String jwks)) {
             throw unavailable(address + " did not return a discovery document with a jwks_uri");

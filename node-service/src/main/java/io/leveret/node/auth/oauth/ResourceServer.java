@@ -33,9 +33,16 @@ public record ResourceServer(
     public record KeyConfig(
             Map<String, SigningKey> byId, @Nullable String defaultId, Set<String> algorithms) {}
 
-    /** @param jwks null to find it by discovery, if there is an issuer */
+    /**
+     * @param issuer loses its query, such as Entra ID's {@code ?appid=}: neither discovery nor a token's {@code iss} has one
+     * @param jwks null to find it by discovery, if there is an issuer
+     */
     public record Provider(
             @Nullable String issuer, @Nullable WebAddress jwks, ClientTls tls) {
+        public Provider {
+            issuer = issuer == null ? null : issuer.replaceFirst("\\?.*", "");
+        }
+
         public boolean publishesKeys() {
             return issuer != null || jwks != null;
         }

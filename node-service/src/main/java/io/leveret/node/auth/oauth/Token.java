@@ -41,6 +41,11 @@ final class Token {
         }
         claims = payload;
         server = audience(claims, settings);
+        if (!claims.containsKey("aud")
+                && !claims.containsKey("scope")
+                && ClaimedScopes.of(claims, server, note -> {}).isEmpty()) {
+            throw new InvalidTokenException("the token has neither an audience nor scopes");
+        }
         checkHeader(signed, server);
         checkIssuer(claims, server, settings);
         expiresAtMillis = checkTimes(claims, settings, nowMillis);

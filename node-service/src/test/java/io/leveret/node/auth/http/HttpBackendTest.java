@@ -26,6 +26,8 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,7 +191,7 @@ class HttpBackendTest {
         "200, unknown password clover, neither, true",
         "202, allow, HTTP 202, true",
         "302, allow, HTTP 302, true",
-        "401, allow, HTTP 401, true",
+        "404, allow, HTTP 404, true",
         "500, allow clover, HTTP 500, true",
         "503, allow, HTTP 503, false"
     })
@@ -201,6 +204,46 @@ class HttpBackendTest {
         Boolean hasAnswered = done(backend.probe().handle((done, failure) -> failure == null));
         assertThat(hasAnswered).isEqualTo(isAlive);
         assertThat(requests).hasSize(3).endsWith("/user?username=&password=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 401, 403, 414, 431})
+    void aStatusThatALoginCanCauseRefusesIt(int given) throws Exception {
+        status = given;
+
+        assertThat(done(logIn())).isEqualTo(new LoginResult.Refused(base + "/user answered HTTP " + given));
+        assertOutage(ask(Question.vhost(ROOT, "")), "HTTP " + given);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"Slow: ", "Content-Length: 16000\r\n\r\nallow", "Transfer-Encoding: chunked\r\n\r\n3000\r\nallow"
+            })
+    void aTricklingResponseTimesOut(String start) throws Exception {
+        try (ServerSocket slow = new ServerSocket(0, 1, LOOPBACK.getAddress())) {
+            slow.setSoTimeout(60_000);
+            open("auth_http.connection_timeout = 1000\nauth_http.request_timeout = 1000\n"
+                    + "auth_http.user_path = http://127.0.0.1:" + slow.getLocalPort());
+            CompletableFuture<LoginResult> login = logIn().toCompletableFuture();
+
+            try (Socket accepted = slow.accept()) {
+                accepted.getOutputStream().write(("HTTP/1.1 200 OK\r\n" + start).getBytes(UTF_8));
+                await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> {
+                    if (login.isDone()) {
+                        return true;
+                    }
+                    accepted.getOutputStream().write(' ');
+                    return false;
+                });
+            }
+            assertOutage(login, "timed out");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sni = disable, takes this for a host name", "verify_fun.module = own, Erlang functions cannot run"})
+    void tlsOptionsThatWouldAcceptOtherCertificatesAreRefused(String line, String reason) {
+        assertThatThrownBy(() -> open("auth_http.ssl_options." + line)).hasMessageContaining(reason);
     }
 
     @Test
@@ -235,9 +278,9 @@ class HttpBackendTest {
     @Test
     void aUrlMayHaveALoginAndAQuery() throws Exception {
         open("auth_http.user_path = " + base.replace("//", "//mq:clover%40@") + "/user?key=clover");
-        status = 403;
+        status = 500;
 
-        assertOutage(logIn(), "HTTP 403 from " + base + "/user");
+        assertOutage(logIn(), "HTTP 500 from " + base + "/user");
         assertThat(requests).containsExactly("/user?key=clover&username=ann&password=clover");
         assertThat(caller).isEqualTo("Basic bXE6Y2xvdmVyQA==");
     }
@@ -280,6 +323,19 @@ class HttpBackendTest {
         open(files + "auth_http.ssl_options.sni = localhost");
         assertThat(tags(logIn())).isEmpty();
         assertThat(caller).isEqualTo("CN=localhost");
+
+        try (ServerSocket listener = tls.getServerSocketFactory().createServerSocket(0, 1, LOOPBACK.getAddress())) {
+            listener.setSoTimeout(60_000);
+            open(files + "auth_http.ssl_options.sni = localhost\nauth_http.ssl_options.versions.1 = tlsv1.2\n"
+                    + "auth_http.user_path = https://127.0.0.1:" + listener.getLocalPort());
+            CompletionStage<LoginResult> login = logIn();
+            try (SSLSocket accepted = (SSLSocket) listener.accept()) {
+                accepted.setNeedClientAuth(true);
+                assertThat(accepted.getSession().getProtocol()).isEqualTo("TLSv1.2");
+                accepted.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nallow".getBytes(UTF_8));
+                assertThat(tags(login)).isEmpty();
+            }
+        }
     }
 
     @ParameterizedTest

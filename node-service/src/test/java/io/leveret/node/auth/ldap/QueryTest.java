@@ -33,7 +33,7 @@ class QueryTest {
         public Found search(String base, Depth depth, String attribute, List<String> values) throws RejectedException {
             searches++;
             if (depth == Depth.BASE) {
-                read(base, attribute);
+                read(base, depth, attribute);
             }
             return new Found(
                     entries.keySet().stream()
@@ -45,7 +45,7 @@ class QueryTest {
         }
 
         @Override
-        public Map<String, List<String>> read(String dn, String attribute) throws RejectedException {
+        public Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException {
             if (!entries.containsKey(dn)) {
                 throw new RejectedException("no such object");
             }

@@ -36,13 +36,21 @@ class TemplateTest {
         }
     }
 
-    @Test
-    void anyNameMatchesOnlyItselfInARegex() {
+    @ParameterizedTest
+    @CsvSource({
+        "^${username}-, ''",
+        "^\\Q${username}\\E-, ''",
+        "^\\Q.\\${username}-, .\\",
+        "^\\Q.\\E${username}-, .",
+        "^\\\\Q${username}-, \\Q",
+        "^\\Q${user_dn}${username}\\E-, 'uid=a\\,b,o=x'"
+    })
+    void anyNameMatchesOnlyItselfInARegex(String regex, String prefix) {
         oddNames().forEach(name -> {
-            BoundedPattern pattern = BoundedPattern.compile(fill("^${username}-", name, Syntax.REGEX));
+            BoundedPattern pattern = BoundedPattern.compile(fill(regex, name, Syntax.REGEX));
 
-            assertThat(pattern.isIn(name + "-queue")).as(name).isTrue();
-            assertThat(pattern.isIn("a\u0100b-queue")).as(name).isFalse();
+            assertThat(pattern.isIn(prefix + name + "-queue")).as(name).isTrue();
+            assertThat(pattern.isIn(prefix + "a\u0100b-queue")).as(name).isFalse();
         });
     }
 

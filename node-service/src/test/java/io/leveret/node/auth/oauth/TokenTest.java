@@ -64,7 +64,10 @@ class TokenTest extends TokenFixture {
 
         openWithKey("auth_oauth2.verify_aud = false", "");
         accepted(token("aud", "other"));
-        accepted(token("aud", null));
+        accepted(token("aud", null, "scope", "openid"));
+        assertThat(refusal(token("aud", null))).isEqualTo("the token has neither an audience nor scopes");
+        openWithKey("auth_oauth2.verify_aud = false\nauth_oauth2.additional_scopes_key = roles", "");
+        accepted(token("aud", null, "roles", "rabbitmq.tag:management"));
     }
 
     @Test
@@ -77,6 +80,9 @@ class TokenTest extends TokenFixture {
         accepted(token("iss", "https://second.invalid"));
         assertThat(refusal(token("iss", "https://login.invalid/shop2"))).contains("issuer is", "OTHER_ISSUERS");
         assertThat(refusal(token())).contains("no issuer");
+
+        openWithKey("auth_oauth2.issuer = https://login.invalid/v2.0?appid=1", "");
+        accepted(token("iss", "https://login.invalid/v2.0"));
     }
 
     @Test
