@@ -61,8 +61,17 @@ usualLines:
 
 # The same for the lines between "if .Values.ldap.enabled" and its end, if that is true.
 usualLdapLines:
-  - '(#.*|\{\{.*\}\})?'
-  - 'auth_ldap\..*= *\{\{.*'
+  - '(#.*|\{\{-? *(if |else|end|range |\$\w+ :?=|/\*)[^}]*\}\})?'
+  - 'auth_ldap\.servers\.\{\{ add \$index 1 \}\} = \{\{ \$server \}\}'
+  - 'auth_ldap\.port = \{\{ (\.Values\.ldap\.port|coalesce \.Values\.ldap\.port \$port) \}\}'
+  - 'auth_ldap\.user_dn_pattern = \{\{ (coalesce )?(\.Values\.ldap\.(user_dn_pattern|userDnPattern) +)+\}\}'
+  - 'auth_ldap\.dn_lookup_(base = \{\{ \.Values\.ldap\.basedn|attribute = \{\{ \.Values\.ldap\.uidField) \}\}'
+  - 'auth_ldap\.dn_lookup_bind\.(user_dn = \{\{ \.Values\.ldap\.binddn|password = \{\{ required "[^"]*" \.Values\.ldap\.bindpw) \}\}'
+  - 'auth_ldap\.use_(ssl = \{\{ not|starttls = \{\{) \.Values\.ldap\.tls\.startTls \}\}'
+  - 'auth_ldap\.ssl_options\.cacertfile = \{\{ \.Values\.ldap\.tls\.certificatesMountPath \}\}/\{\{ \.Values\.ldap\.tls\.CAFilename \}\}'
+  - 'auth_ldap\.ssl_options\.certfile = \{\{ \.Values\.ldap\.tls\.certificatesMountPath \}\}/\{\{ \.Values\.ldap\.tls\.certFilename \}\}'
+  - 'auth_ldap\.ssl_options\.keyfile = \{\{ \.Values\.ldap\.tls\.certificatesMountPath \}\}/\{\{ required "[^"]*" \.Values\.ldap\.tls\.certKeyFilename \}\}'
+  - 'auth_ldap\.ssl_options\.verify = \{\{ \.Values\.ldap\.tls\.verify \}\}'
   - 'auth_backends\.(1\.authn = ldap|1\.authz = \{\{ ternary "ldap" "internal" .*|2 = internal)'
   - 'auth_ldap\.ssl_options\.(verify = verify_none|fail_if_no_peer_cert = false)'
 

@@ -1,6 +1,11 @@
 {{/* The lines of rabbitmq.conf for the values "ldap", with the meaning that they have in Bitnami's chart. */}}
 {{- define "leveret.ldap" -}}
 {{- $tls := .tls | default dict }}
+{{- range $name, $value := dict "enabled" .enabled "authorisationEnabled" .authorisationEnabled "tls.enabled" $tls.enabled "tls.startTls" $tls.startTls "tls.skipVerify" $tls.skipVerify }}
+  {{- if not (or (kindIs "bool" $value) (kindIs "invalid" $value)) }}
+    {{- fail (printf "ldap.%s: write true or false, without quotes" $name) }}
+  {{- end }}
+{{- end }}
 {{- $servers := .servers | default list }}
 {{- $port := and $tls.enabled (not $tls.startTls) | empty | ternary 389 636 }}
 {{- with .uri }}

@@ -25,8 +25,21 @@ configuration: |-
   {{ template "rabbitmq.extraConfiguration" . }}
 
   {{- if .Values.ldap.enabled }}
-  {{- range .Values.ldap.servers }}
-  auth_ldap.servers.1 = {{ . }}
+  {{- $host :=  list }}
+  auth_ldap.port = {{ coalesce .Values.ldap.port $port }}
+  auth_ldap.user_dn_pattern = {{ coalesce .Values.ldap.user_dn_pattern .Values.ldap.userDnPattern }}
+  auth_ldap.dn_lookup_base = {{ .Values.ldap.basedn }}
+  auth_ldap.dn_lookup_attribute = {{ .Values.ldap.uidField }}
+  auth_ldap.dn_lookup_bind.user_dn = {{ .Values.ldap.binddn }}
+  auth_ldap.dn_lookup_bind.password = {{ required "a password" .Values.ldap.bindpw }}
+  auth_ldap.use_ssl = {{ not .Values.ldap.tls.startTls }}
+  auth_ldap.use_starttls = {{ .Values.ldap.tls.startTls }}
+  auth_ldap.ssl_options.cacertfile = {{ .Values.ldap.tls.certificatesMountPath }}/{{ .Values.ldap.tls.CAFilename }}
+  auth_ldap.ssl_options.certfile = {{ .Values.ldap.tls.certificatesMountPath }}/{{ .Values.ldap.tls.certFilename }}
+  auth_ldap.ssl_options.keyfile = {{ .Values.ldap.tls.certificatesMountPath }}/{{ required "a key" .Values.ldap.tls.certKeyFilename }}
+  auth_ldap.ssl_options.verify = {{ .Values.ldap.tls.verify }}
+  {{- range $index, $server := concat $host .Values.ldap.servers }}
+  auth_ldap.servers.{{ add $index 1 }} = {{ $server }}
   {{- end }}
   auth_backends.1.authn = ldap
   {{- end }}

@@ -292,6 +292,11 @@ class HelmChartTest {
             strings = {
                 "ldap.uri=dc1.example.test",
                 "ldap.tls.enabled=false",
+                "ldap.enabled=no",
+                "ldap.authorisationEnabled=no",
+                "ldap.tls.enabled=no",
+                "ldap.tls.startTls=no",
+                "ldap.tls.skipVerify=no",
                 "ldap.bindpw=",
                 "ldap.bindpw=12345678",
                 "ldap.basedn=",
@@ -310,7 +315,8 @@ class HelmChartTest {
                         .environment())
                 .containsEntry("LEVERET_LDAP_SERVERS", "dc1");
         assertThatThrownBy(() -> HelmRelease.of("6-own-configuration", on))
-                .hasMessageContaining("extraConfiguration: auth_backends.2, auth_backends.1, default_pass\n");
+                .hasMessageContaining("extraConfiguration: auth_backends.2, auth_ldap.other_bind.user_dn, "
+                        + "auth_ldap.dn_lookup_base, auth_backends.1, default_pass\n");
     }
 
     @Test
