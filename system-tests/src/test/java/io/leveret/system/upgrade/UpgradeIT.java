@@ -64,8 +64,8 @@ class UpgradeIT {
     @Test
     void fromTheLastRelease() throws Exception {
         start(Release.last());
-        goForthAndBackUnderLoad(
-                List.of("early_failover", "external_authors", "replica_placement", "replication_history", "standby_verify"));
+        goForthAndBackUnderLoad(List.of(
+                "early_failover", "external_authors", "replica_placement", "replication_history", "standby_verify"));
     }
 
     @Test
