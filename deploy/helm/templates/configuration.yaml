@@ -42,6 +42,9 @@ stringData:
     web_stomp.ssl.port = {{ .Values.containerPorts.webStompTls }}
     web_stomp.ssl.certfile = /etc/leveret-tls/tls.crt
     web_stomp.ssl.keyfile = /etc/leveret-tls/tls.key
+    web_stomp.ssl.cacertfile = /etc/leveret-tls/{{ .Values.auth.tls.existingSecretFullChain | ternary "tls.crt" "ca.crt" }}
+    web_stomp.ssl.verify = {{ .Values.auth.tls.sslOptionsVerify }}
+    web_stomp.ssl.fail_if_no_peer_cert = {{ .Values.auth.tls.failIfNoPeerCert }}
     {{- end }}
     {{- if .Values.loadDefinition.enabled }}
     load_definitions = {{ .Values.loadDefinition.file }}

@@ -52,7 +52,10 @@ class HelmChartTest {
                 .containsEntry("LEVERET_STOMP", "true")
                 .containsEntry("LEVERET_STOMP_PORT", "1613")
                 .containsEntry("LEVERET_STOMP_TLS_PORT", "61614")
-                .containsEntry("LEVERET_WEB_STOMP_TLS_PORT", "15673");
+                .containsEntry("LEVERET_WEB_STOMP_TLS_PORT", "15673")
+                .containsEntry("LEVERET_WEB_STOMP_TLS_CA", "/etc/leveret-tls/ca.crt")
+                .containsEntry("LEVERET_WEB_STOMP_TLS_VERIFY_PEER", "true")
+                .containsEntry("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT", "true");
         assertThat(release.find("Service", "shop-leveret").at("/spec/ports").findValuesAsString("port"))
                 .contains("61613", "61614", "15674", "15673");
         assertThat(release.spec("NetworkPolicy").at("/ingress/2").findValuesAsString("port"))
