@@ -45,7 +45,10 @@ class StompSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             '' | stomp.listeners.tcp.1 = 7;web_stomp.ssl.crl_check = true | '' | ''
-            rabbitmq_stomp | web_stomp.tcp.port = 7 | '' | stomp 61613
+            '' | stomp.unknown = 1;web_stomp.unknown = 1 | '' | ''
+            rabbitmq_stomp | web_stomp.tcp.port = 7;web_stomp.unknown = 1 | '' | stomp 61613
+            rabbitmq_stomp | [{rabbitmq_stomp, [{num_tcp_acceptors, 3}]}]. | '' | stomp 61613
+            rabbitmq_web_stomp | web_stomp.ws_opts.compress = false | '' | stomp 61613, http/web-stomp 15674
             rabbitmq_web_stomp | '' | '' | stomp 61613, http/web-stomp 15674
             rabbitmq_web_stomp | '' | LEVERET_STOMP=false | http/web-stomp 15674
             '' | stomp.listeners.tcp.1 = 7 | LEVERET_STOMP=true | stomp 7
@@ -82,6 +85,15 @@ class StompSettingsTest {
     }
 
     @Test
+    void oneOriginNeedsNoNumber() throws IOException {
+        StompSettings.Web web = read("rabbitmq_web_stomp", "web_stomp.allow_origins = https://shop.example", "")
+                .stomp()
+                .web();
+
+        assertThat(web.sockets().origins()).containsExactly("https://shop.example");
+    }
+
+    @Test
     void theDefaultUserCanBeChangedOrRemoved() throws IOException {
         String terms = "[{rabbitmq_stomp, [{default_user, [%s]}]}].";
 
@@ -98,6 +110,9 @@ class StompSettingsTest {
         "stomp.listeners.ssl.1 = 61614, ssl_options.certfile",
         "web_stomp.ssl.port = 15673, LEVERET_WEB_STOMP_TLS_CERTIFICATE",
         "web_stomp.allow_origins.1 = shop.example, https://app.example.com",
+        "web_stomp.allow_origin.1 = https://shop.example, did you mean web_stomp.allow_origins",
+        "web_stomp.ssl.verfy = verify_peer, did you mean web_stomp.ssl.verify",
+        "stomp.default_usr = none, did you mean stomp.default_user",
         "web_stomp.ws_path = ws, LEVERET_WEB_STOMP_PATH"
     })
     void aWrongSettingStopsTheStart(String line, String words) {

@@ -40,7 +40,7 @@ final class Translation {
 
     void translate(SettingMap settings) {
         for (Setting each : settings.all()) {
-            if (settings.isFromTerms(each) && !catalogue.hasSection(each.key())) {
+            if (settings.isFromTerms(each) && isForeign(each)) {
                 passOver(each);
                 continue;
             }
@@ -60,6 +60,13 @@ final class Translation {
         if (hasTags) {
             variables.put("LEVERET_DEFAULT_USER_TAGS", tags.isEmpty() ? NONE : String.join(",", tags));
         }
+    }
+
+    /** The catalogue has only those keys of the STOMP plugins that {@code rabbitmq.conf} has, too. */
+    private boolean isForeign(Setting setting) {
+        return setting.key().matches("(web_)?stomp\\..*")
+                ? catalogue.find(setting.key(), setting.value()) == null
+                : !catalogue.hasSection(setting.key());
     }
 
     /** RabbitMQ takes any key in a file of terms, and people tune its insides there. */
