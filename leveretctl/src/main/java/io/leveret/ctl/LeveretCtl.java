@@ -33,6 +33,7 @@ public final class LeveretCtl {
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
     private final Map<String, String> environment;
+    private final Map<String, String> givenEnvironment;
     private final PrintStream out;
     private final PrintStream err;
     private final String program;
@@ -40,6 +41,7 @@ public final class LeveretCtl {
 
     LeveretCtl(Map<String, String> environment, PrintStream out, PrintStream err) {
         this.environment = RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName());
+        this.givenEnvironment = environment;
         this.out = out;
         this.err = err;
         this.program = environment.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
@@ -159,7 +161,7 @@ public final class LeveretCtl {
                 isTlsRequired(),
                 (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
                 names);
-        return new Call(program, parts.words(), parts.options(), client, out, err, environment);
+        return new Call(program, parts.words(), parts.options(), client, out, err, environment, givenEnvironment);
     }
 
     private boolean isTlsRequired() {

@@ -18,6 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param program the name under which the program was called
  * @param arguments the positional arguments
  * @param options the options by long name, without dashes; a switch has an empty value
+ * @param environment with the variables that come from the settings of RabbitMQ
+ * @param givenEnvironment without them
  */
 public record Call(
         String program,
@@ -26,11 +28,12 @@ public record Call(
         ControlClient client,
         PrintStream out,
         PrintStream err,
-        Map<String, String> environment) {
+        Map<String, String> environment,
+        Map<String, String> givenEnvironment) {
     private static final String DEFAULT_VHOST = "/";
 
     Call printingTo(PrintStream other) {
-        return new Call(program, arguments, options, client, other, err, environment);
+        return new Call(program, arguments, options, client, other, err, environment, givenEnvironment);
     }
 
     public String argument(int index) {

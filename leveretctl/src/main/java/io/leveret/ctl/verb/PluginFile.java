@@ -6,12 +6,15 @@ import io.leveret.model.Causes;
 import io.leveret.model.Plugins;
 import io.leveret.model.settings.EnabledPlugins;
 import io.leveret.model.settings.InvalidSettingsException;
+import io.leveret.model.settings.RabbitMqSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,25 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> byVaria
             write(next);
         }
         return new PluginFile(path, next, byVariables, offByVariables);
+    }
+
+    /** While the file lists a plugin, it hides a variable that enables it, too. So this reads the settings again. */
+    void checkRemovedAreOff(PluginFile before, Call call) {
+        List<String> dropped = new ArrayList<>(before.enabled());
+        dropped.removeAll(enabled());
+        if (path == null || dropped.isEmpty()) {
+            return;
+        }
+        Map<String, String> given = new HashMap<>(call.givenEnvironment());
+        given.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
+        for (String each : Plugins.optionalIn(RabbitMqSettings.readUsable(given, RabbitMqSettings.hostName()))) {
+            if (dropped.contains(each)) {
+                throw CtlFailure.error(
+                        CtlFailure.UNAVAILABLE,
+                        each + " was removed from " + path + ", but is still enabled by " + Plugins.OPTIONAL.get(each)
+                                + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
+            }
+        }
     }
 
     /** In place, because the file may be mounted into a container. */

@@ -201,6 +201,7 @@ final class PluginVerbs {
     private static void change(Call call, List<String> add, List<String> remove) {
         PluginFile before = PluginFile.of(call);
         PluginFile after = before.change(add, remove);
+        after.checkRemovedAreOff(before, call);
         List<String> enabled = Plugins.with(after.enabled());
         boolean isChanged = !after.enabled().equals(before.enabled());
         List<String> running = call.has("offline") || (add.isEmpty() && !isChanged) ? List.of() : running(call);

@@ -119,7 +119,14 @@ final class SupportVerbs {
             PrintStream out = new PrintStream(section, true, StandardCharsets.UTF_8);
             verb.action()
                     .run(new Call(
-                            call.program(), List.of(), options, call.client(), out, call.err(), call.environment()));
+                            call.program(),
+                            List.of(),
+                            options,
+                            call.client(),
+                            out,
+                            call.err(),
+                            call.environment(),
+                            call.givenEnvironment()));
             // A report is sent to other people. JSON has no spaces, so each of its texts is looked at alone.
             call.print(Stream.of(section.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
                     .map(part -> UriPasswords.hiddenIn(part, "(hidden)"))

@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.settings.Cookie;
 import io.leveret.model.settings.RabbitMqSettings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -129,6 +130,18 @@ class ToolVerbsTest extends CtlTest {
         assertThat(run(settings, "enable", "rabbitmq_web_stomp").err()).isEmpty();
         assertThat(run(settings, "disable", "rabbitmq_stomp").err()).contains("Restart");
         assertThat(file).hasContent("[rabbitmq_management,rabbitmq_prometheus].");
+    }
+
+    @Test
+    void disableFailsIfAVariableStillEnablesThePlugin(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("enabled_plugins"), "[rabbitmq_stomp].");
+
+        Run run = run(
+                Map.of("LEVERET_CONFIG_DIR", folder.toString(), "LEVERET_STOMP", "true"), "disable", "rabbitmq_stomp");
+
+        assertThat(run.status()).isEqualTo(69);
+        assertThat(run.err()).contains("is still enabled by LEVERET_STOMP");
+        assertThat(file).hasContent("[].");
     }
 
     @Test
