@@ -219,8 +219,8 @@ final class AmqpChannel implements MethodChannel, ChannelCommands.Runner {
     private void end(State next) {
         state = next;
         assembler.reset();
-        parts.end();
         commands.end();
+        parts.end();
     }
 
     OpenChannel parts() {
