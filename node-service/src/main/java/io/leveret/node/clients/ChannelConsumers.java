@@ -306,6 +306,10 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         all.pause(waiting);
     }
 
+    public boolean isUnsettled(long tag) {
+        return unacked.contains(tag);
+    }
+
     public void settle(long tag, boolean isMultiple, Settlement settlement) {
         HeldSettlements held = transaction;
         int count = held != null

@@ -197,7 +197,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         sink.settle(source, from, to);
     }
 
-    private boolean contains(long tag) {
+    boolean contains(long tag) {
         return (tag >= first && tag < next) ? inRing > 0 && sources[slot(tag)] != null : old.containsKey(tag);
     }
 

@@ -207,7 +207,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
 
     private void checkBody(long bytes) {
         if (bytes > bodyBytesMax) {
-            throw bodyTooLarge(bodyBytesMax, limitName);
+            throw tooLarge("The body of a frame may have " + bodyBytesMax + " bytes (" + limitName + ").");
         }
     }
 
@@ -298,10 +298,6 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
 
     private static StompException malformed(String detail) {
         return StompException.fatal("Malformed frame", detail);
-    }
-
-    static StompException bodyTooLarge(int bytesMax, String limitName) {
-        return tooLarge("The body of a frame may have " + bytesMax + " bytes (" + limitName + ").");
     }
 
     static StompException tooLarge(String detail) {

@@ -20,13 +20,13 @@ public enum Framing {
     static final int BYTES_MAX = 10;
 
     static final int CONTINUATION = 0;
+    static final int BINARY_OPCODE = 2;
+    static final int CLOSE_OPCODE = 8;
+    static final int LAST = 0x80;
+    static final int LENGTH_16 = 126;
+    static final int LENGTH_64 = 127;
 
     private static final int TEXT_OPCODE = 1;
-    private static final int BINARY_OPCODE = 2;
-    private static final int CLOSE_OPCODE = 8;
-    private static final int LAST = 0x80;
-    private static final int LENGTH_16 = 126;
-    private static final int LENGTH_64 = 127;
     private static final int NORMAL_CLOSURE = 1000;
 
     /** For the first fragment of a frame with this body. */

@@ -105,9 +105,26 @@ final class MessageHeaders {
         }
         properties.headers().forEach((name, value) -> {
             boolean isShown = value instanceof String || value instanceof Long || value instanceof Integer;
-            if (isShown && !name.isEmpty() && !RESERVED.contains(name)) {
+            if (isShown && !name.isEmpty() && !RESERVED.contains(trimmed(name))) {
                 head.add(name, String.valueOf(value));
             }
         });
+    }
+
+    /** A name as clients such as stompjs read it. They trim more than {@link String#strip} does. */
+    private static String trimmed(String name) {
+        int from = 0;
+        int to = name.length();
+        while (from < to && isBlank(name.charAt(from))) {
+            from++;
+        }
+        while (from < to && isBlank(name.charAt(to - 1))) {
+            to--;
+        }
+        return name.substring(from, to);
+    }
+
+    private static boolean isBlank(char letter) {
+        return Character.isSpaceChar(letter) || Character.isISOControl(letter) || letter == '\uFEFF';
     }
 }

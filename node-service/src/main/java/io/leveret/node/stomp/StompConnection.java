@@ -54,7 +54,6 @@ final class StompConnection
     /** No body of this size needs memory of the pool. */
     private static final int EARLY_BYTES_MAX = Math.min(FrameDecoder.HEAD_BYTES_MAX, MessagePool.SMALL_BYTES);
 
-    private static final int EARLY_FRAMES_MAX = 1_024;
     private static final long DRAINING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
     private static final long CLOSING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final Frame IMPLICIT_CONNECT = new Frame("", Map.of(), new byte[0], 0);
@@ -143,7 +142,7 @@ final class StompConnection
     @Override
     public void received(ByteBuf in, int newBytes) {
         receivedBytes += newBytes;
-        if (!hasLoggedIn()) {
+        if (channel == null) {
             ByteBuf allowed = in.slice(in.readerIndex(), Math.min(in.readableBytes(), EARLY_BYTES_MAX - earlyBytes));
             boolean isCut = allowed.readableBytes() < in.readableBytes();
             decoder.decode(allowed);
@@ -161,11 +160,6 @@ final class StompConnection
         }
         window.settle();
         pauses.afterRead(newBytes);
-    }
-
-    @Override
-    public boolean hasLoggedIn() {
-        return channel != null;
     }
 
     @Override
@@ -188,11 +182,8 @@ final class StompConnection
             greeting = Greeting.of(frame);
             isConnectedDue = true;
             logIn(greeting.read(frame));
-        } else if (early.size() < EARLY_FRAMES_MAX) {
-            early.add(frame);
         } else {
-            close(StompException.fatal(
-                    "Illegal command", "More than " + EARLY_FRAMES_MAX + " frames came before the login."));
+            early.add(frame);
         }
     }
 

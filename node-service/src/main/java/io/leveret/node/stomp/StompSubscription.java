@@ -1,10 +1,9 @@
 package io.leveret.node.stomp;
 
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.queue.Subscription.Settlement;
-import io.leveret.node.clients.ChannelConsumers;
 import io.leveret.node.clients.ChannelContext;
 import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One subscription: writes its MESSAGE frames, and knows what a cumulative ACK covers. Used on the connection's event loop. */
@@ -62,6 +61,11 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         return destination;
     }
 
+    /** Empty unless the mode is {@code client}. */
+    Iterable<Long> unsettled() {
+        return unsettled;
+    }
+
     @Override
     public void write(long tag, boolean isRedelivered, Message message) {
         if (mode == AckMode.CLIENT) {
@@ -79,12 +83,12 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
     }
 
     /** Settles a delivery and, in the mode {@code client}, the earlier ones of this subscription, but of no other. */
-    void settle(long tag, Settlement settlement, ChannelConsumers consumers) {
+    void settle(long tag, LongConsumer settle) {
         if (unsettled.contains(tag)) {
             for (long each = unsettled.remove(); each != tag; each = unsettled.remove()) {
-                consumers.settle(each, false, settlement);
+                settle.accept(each);
             }
         }
-        consumers.settle(tag, false, settlement);
+        settle.accept(tag);
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,17 @@ final class Subscriptions {
     private final ChannelQueues queues;
     private final SharedQueues shared;
     private final Transactions transactions;
-    private final Map<String, StompSubscription> byTag = new HashMap<>();
+    private final Map<String, Active> byTag = new HashMap<>();
+
+    /** The ended subscriptions in the mode {@code client}, by the numbers of their unsettled deliveries. */
+    private final Map<Long, StompSubscription> ended = new HashMap<>();
 
     /** A queue with a generated name that has had no consumer yet, so that nothing else would ever delete it. */
     private @Nullable String unclaimed;
 
     private boolean isEnded;
+
+    private record Active(StompSubscription subscription, String queue) {}
 
     Subscriptions(
             Session session,
@@ -57,7 +63,8 @@ final class Subscriptions {
     }
 
     StompSubscription get(String tag) {
-        return Objects.requireNonNull(byTag.get(tag), "a consumer without a subscription");
+        return Objects.requireNonNull(byTag.get(tag), "a consumer without a subscription")
+                .subscription();
     }
 
     void subscribe(Frame frame) {
@@ -113,7 +120,7 @@ final class Subscriptions {
 
     private void consume(StompSubscription subscription, ChannelConsumers.Request request, Runnable then) {
         session.whenChecked(() -> {
-            byTag.put(request.tag(), subscription);
+            byTag.put(request.tag(), new Active(subscription, request.queue()));
             consumers.consume(request, tag -> {
                 unclaimed = null;
                 then.run();
@@ -137,9 +144,9 @@ final class Subscriptions {
     /** Finds or makes the queue behind {@code reply-to:/temp-queue/T}, and subscribes to it under that id. */
     void replyQueue(String id, Consumer<String> then) {
         String tag = Frame.checkShort("'reply-to'", BY_ID + id);
-        StompSubscription known = byTag.get(tag);
+        Active known = byTag.get(tag);
         if (known != null) {
-            then.accept(known.destination().key());
+            then.accept(known.queue());
             return;
         }
         String name = context.vhost().generateName("amq.gen");
@@ -155,24 +162,24 @@ final class Subscriptions {
     void unsubscribe(Frame frame) {
         checkDurableHasId(frame);
         String tag = tag(frame);
-        StompSubscription subscription = byTag.get(tag);
-        if (subscription == null) {
+        Active active = byTag.get(tag);
+        if (active == null) {
             String by = tag.startsWith(BY_ID) ? "id" : Frame.DESTINATION;
             throw StompException.ofFrame(
                     "No subscription found",
                     "UNSUBSCRIBE must refer to an existing subscription.\nSubscription to \"" + by + "='"
                             + frame.header(by) + "'\" not found.");
         }
-        Destination from = subscription.destination();
-        String queue = from.kind() == Destination.Kind.TOPIC && QueueHeaders.isDurable(frame)
-                ? QueueHeaders.fixedName(from, frame)
-                : null;
+        StompSubscription subscription = active.subscription();
+        boolean isDeleted =
+                subscription.destination().kind() == Destination.Kind.TOPIC && QueueHeaders.isDurable(frame);
         consumers.cancel(tag, () -> {
             byTag.remove(tag);
-            if (queue == null) {
-                session.done(frame);
+            subscription.unsettled().forEach(each -> ended.put(each, subscription));
+            if (isDeleted) {
+                queues.delete(active.queue(), false, false, count -> session.done(frame));
             } else {
-                queues.delete(queue, false, false, count -> session.done(frame));
+                session.done(frame);
             }
         });
     }
@@ -216,9 +223,9 @@ final class Subscriptions {
             throw StompException.ofFrame(
                     "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
         }
-        StompSubscription subscription = byTag.get(messageId.substring(0, afterTag));
+        Active active = byTag.get(messageId.substring(0, afterTag));
         // After a reconnect, the same number is another message.
-        if (subscription == null
+        if ((active == null && !consumers.isUnsettled(number))
                 || !messageId.startsWith(session.id(), afterTag + StompSubscription.SEPARATOR.length())) {
             throw StompException.ofFrame(
                     "Subscription not found", "Message with id \"" + messageId + "\" has no subscription");
@@ -227,11 +234,25 @@ final class Subscriptions {
                 ? Settlement.ACK
                 : frame.flag("requeue", config.requeuesByDefault()) ? Settlement.REQUEUE : Settlement.REJECT;
         if (transactions.isPart(frame)) {
-            transactions.holdSettlement(frame, () -> subscription.settle(number, settlement, consumers));
+            transactions.holdSettlement(frame, () -> settle(active, number, settlement));
         } else {
-            subscription.settle(number, settlement, consumers);
+            settle(active, number, settlement);
         }
         session.done(frame);
+    }
+
+    /** As in AMQP, a delivery can still be settled after its subscription has ended. */
+    private void settle(@Nullable Active active, long number, Settlement settlement) {
+        LongConsumer one = each -> {
+            ended.remove(each);
+            consumers.settle(each, false, settlement);
+        };
+        StompSubscription owner = ended.getOrDefault(number, active == null ? null : active.subscription());
+        if (owner == null) {
+            one.accept(number);
+        } else {
+            owner.settle(number, one);
+        }
     }
 
     private static long parseNumber(String digits) {

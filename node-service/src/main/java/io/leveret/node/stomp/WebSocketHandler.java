@@ -2,7 +2,6 @@ package io.leveret.node.stomp;
 
 import io.leveret.node.clients.Endpoints;
 import io.leveret.node.clients.Entrance;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,9 +22,9 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.ReferenceCountUtil;
@@ -44,9 +43,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays the start of a connection until its WebSocket is open, and then passes the payloads on as a stream of bytes. Used on
  * the socket's event loop.
- *
- * <p>Bound: Netty collects each WebSocket frame, which may have the size of a STOMP frame. Before the login, a client may
- * send {@link #EARLY_BYTES_MAX}.
  */
 final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
@@ -54,8 +50,6 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     /** Basic authentication with a token fits. */
     private static final int HTTP_HEADER_BYTES_MAX = 64 << 10;
-
-    static final int EARLY_BYTES_MAX = HTTP_HEADER_BYTES_MAX + FrameDecoder.HEAD_BYTES_MAX;
 
     /** The highest first. */
     private static final List<String> SUBPROTOCOLS = List.of("v12.stomp", "v11.stomp", "v10.stomp");
@@ -73,8 +67,6 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     /** The connection behind the WebSocket. */
     interface Client {
 
-        boolean hasLoggedIn();
-
         void malformed(StompException fault);
     }
 
@@ -85,7 +77,6 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(
-                new EarlyBytes(),
                 new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HTTP_HEADER_BYTES_MAX)),
                 new HttpObjectAggregator(0, true),
                 this);
@@ -139,7 +130,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             if (ctx.channel().isWritable()) { // a client that does not read gets no growing queue of pongs
                 ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
             }
-        } else if (!(frame instanceof PongWebSocketFrame)) {
+        } else {
             ctx.fireChannelRead(frame.content().retain());
         }
     }
@@ -195,12 +186,18 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         if (subprotocol != null) {
             request.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, subprotocol); // Netty would take the first
         }
-        WebSocketDecoderConfig frames = WebSocketDecoderConfig.newBuilder()
-                .maxFramePayloadLength(config.bodyBytesMax() + FrameDecoder.HEAD_BYTES_MAX + 2)
-                .closeOnProtocolViolation(false)
-                .build();
+        WebSocketServerHandshaker13 handshaker =
+                new WebSocketServerHandshaker13(
+                        config.path(),
+                        subprotocol,
+                        WebSocketDecoderConfig.newBuilder().build()) {
+                    @Override
+                    protected WebSocketFrameDecoder newWebsocketDecoder() {
+                        return new WebSocketDecoder();
+                    }
+                };
         try {
-            new WebSocketServerHandshaker13(config.path(), subprotocol, frames).handshake(ctx.channel(), request);
+            handshaker.handshake(ctx.channel(), request);
         } catch (WebSocketHandshakeException e) {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
             return;
@@ -225,37 +222,9 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         if (client == null) {
             ctx.close();
         } else if (cause instanceof CorruptedWebSocketFrameException corrupt) {
-            client.malformed(
-                    corrupt.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG)
-                            ? FrameDecoder.bodyTooLarge(config.bodyBytesMax(), WebSocketConfig.LIMIT_NAME)
-                            : StompException.fatal("Malformed WebSocket frame", String.valueOf(corrupt.getMessage())));
+            client.malformed(StompException.fatal("Malformed WebSocket frame", String.valueOf(corrupt.getMessage())));
         } else {
             ctx.fireExceptionCaught(cause);
-        }
-    }
-
-    /** Counts the bytes before the decoders have collected them. */
-    private final class EarlyBytes extends ChannelInboundHandlerAdapter {
-
-        private long bytes;
-
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object message) {
-            bytes += ((ByteBuf) message).readableBytes();
-            if (client != null && client.hasLoggedIn()) {
-                ctx.fireChannelRead(message);
-                ctx.pipeline().remove(this);
-            } else if (bytes <= EARLY_BYTES_MAX) {
-                ctx.fireChannelRead(message);
-            } else {
-                ReferenceCountUtil.release(message);
-                if (client == null) {
-                    ctx.close();
-                } else {
-                    client.malformed(FrameDecoder.tooLarge(
-                            "A client may send " + EARLY_BYTES_MAX + " bytes before it has logged in."));
-                }
-            }
         }
     }
 }

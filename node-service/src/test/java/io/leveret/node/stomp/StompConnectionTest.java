@@ -222,6 +222,19 @@ class StompConnectionTest extends StompFixture {
     }
 
     @Test
+    void manySmallFramesMayFollowConnectAtOnce() throws Exception {
+        CountDownLatch sent = new CountDownLatch(1);
+        broker().hashing.submit(() -> sent.await(1, TimeUnit.MINUTES));
+        StompClient client = socket();
+
+        client.write("CONNECT\n\n\0" + "SEND\ndestination:q\n\n\0".repeat(2_000));
+        sent.countDown();
+
+        client.expect("CONNECTED");
+        awaitReady("q", 2_000);
+    }
+
+    @Test
     void anAlarmHoldsPublishersBackAndLetsConsumersGoOn() throws Exception {
         StompClient publisher = client();
         publisher.call("SEND", "before", Q);

@@ -104,6 +104,71 @@ class StompMessagesTest extends StompFixture {
         awaitReady("other", 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"client, 0", "client-individual, 1"})
+    void messagesCanBeSettledAfterTheirSubscriptionHasEnded(String mode, int left) throws Exception {
+        StompClient client = client();
+        for (String each : List.of("1", "2", "3")) {
+            client.call("SEND", each, Q);
+        }
+        client.call("SUBSCRIBE", "", Q, "id:0", "ack:" + mode);
+        client.expect("MESSAGE");
+        String second = client.expect("MESSAGE").header("ack");
+        String third = client.expect("MESSAGE").header("ack");
+        client.call("UNSUBSCRIBE", "", "id:0");
+
+        client.call("ACK", "", "id:" + second);
+        client.send("ACK", "", "id:" + second);
+        assertThat(client.expect("ERROR").header("message")).isEqualTo("Subscription not found");
+        client.call("SUBSCRIBE", "", "destination:/queue/other", "id:0", "ack:client");
+        client.call("NACK", "", "id:" + third);
+
+        awaitReady("q", 1);
+        client.call("DISCONNECT", "");
+        StompClient next = client();
+        next.call("SEND", "last", Q);
+        next.call("SUBSCRIBE", "", Q, "id:0");
+        for (String each : left == 0 ? List.of("3", "last") : List.of("1", "3", "last")) {
+            assertThat(next.expect("MESSAGE").text()).isEqualTo(each);
+        }
+    }
+
+    @Test
+    void aDurableUnsubscribeDeletesOnlyTheQueueOfItsSubscription() throws Exception {
+        StompClient client = client();
+        client.call("SEND", "kept", Q);
+        for (String each : List.of("a", "b")) {
+            client.call(
+                    "SUBSCRIBE",
+                    "",
+                    "destination:/topic/k",
+                    "id:" + each,
+                    "x-queue-name:" + each,
+                    "durable:true",
+                    "auto-delete:false");
+        }
+
+        client.call("UNSUBSCRIBE", "", "id:a", "durable:true");
+        client.call("UNSUBSCRIBE", "", "id:b", "durable:true", "x-queue-name:q");
+
+        await().untilAsserted(() -> assertThat(queues()).containsExactly("q"));
+    }
+
+    @Test
+    void aSendInATransactionGetsItsReceiptAtTheCommit() throws Exception {
+        StompClient client = client();
+        for (String each : List.of("aborted", "committed")) {
+            client.call("BEGIN", "", "transaction:" + each);
+            client.send("SEND", "", Q, "transaction:" + each, "receipt:" + each);
+        }
+        client.call("ABORT", "", "transaction:aborted");
+
+        client.send("COMMIT", "", "transaction:committed", "receipt:commit");
+
+        assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo("committed");
+        assertThat(client.expect("RECEIPT").header("receipt-id")).isEqualTo("commit");
+    }
+
     @Test
     void anAckOfAnEarlierConnectionSettlesNothing() throws Exception {
         StompClient first = client();
@@ -211,7 +276,17 @@ class StompMessagesTest extends StompFixture {
     @Test
     void aPublisherCannotForgeTheHeadersOfTheNode() throws Exception {
         StompClient client = client();
-        client.call("SEND", "", Q, "ack:forged", "subscription:forged", "redelivered:true");
+        client.call(
+                "SEND",
+                "",
+                Q,
+                "ack:forged",
+                "subscription:forged",
+                "redelivered:true",
+                "user-id :forged",
+                "\tuser-id:forged",
+                "user-id\u00a0:forged",
+                "\ufeffuser-id:forged");
 
         client.call("SUBSCRIBE", "", Q, "id:0");
 

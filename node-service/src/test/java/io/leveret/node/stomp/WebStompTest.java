@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.amqp.server.SelfSignedTls;
+import io.leveret.node.clients.ServerLimits;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -14,6 +17,7 @@ import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -196,13 +200,63 @@ class WebStompTest extends StompFixture {
 
     /** The JDK's client splits long texts, but not binary messages. */
     @ParameterizedTest
-    @CsvSource({"true, web_stomp.ws_opts.max_frame_size", "false, before it has logged in"})
-    void anOversizedWebSocketFrameGetsAnError(boolean isLoggedIn, String words) throws Exception {
+    @CsvSource({"true, web_stomp.ws_opts.max_frame_size", "false, CONNECT may have"})
+    void anOversizedFrameGetsAnError(boolean isLoggedIn, String words) throws Exception {
         Page page = isLoggedIn ? new Page().connect() : new Page();
 
-        page.socket.sendBinary(ByteBuffer.allocate(isLoggedIn ? 2 * BODY_BYTES_MAX : BODY_BYTES_MAX), true);
+        page.socket.sendBinary(
+                UTF_8.encode((isLoggedIn ? "SEND" : "CONNECT") + "\n\n" + "x".repeat(2 * BODY_BYTES_MAX)), true);
 
         assertThat(page.next()).contains("Frame too large", words);
+    }
+
+    /** Logs in, and begins a WebSocket frame of 2 MiB that never ends. Its mask is zero. */
+    private Socket upload(String start) throws Exception {
+        broker();
+        Socket socket = closedLater(new Socket(InetAddress.getLoopbackAddress(), port));
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream()
+                .write(("GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                                + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
+                        .getBytes(UTF_8));
+        readUpTo(socket, "\r\n\r\n");
+        socket.getOutputStream().write(HexFormat.of().parseHex("82ff" + "0000000000200000" + "00000000"));
+        socket.getOutputStream().write("CONNECT\n\n\0".getBytes(UTF_8));
+        readUpTo(socket, "CONNECTED");
+        socket.getOutputStream().write(start.getBytes(UTF_8));
+        return socket;
+    }
+
+    private static void readUpTo(Socket socket, String end) throws IOException {
+        StringBuilder seen = new StringBuilder();
+        while (seen.indexOf(end) < 0) {
+            int next = socket.getInputStream().read();
+            assertThat(next).as("'%s' after %s", end, seen).isNotNegative();
+            seen.append((char) next);
+        }
+    }
+
+    /** Heartbeats are judged by the same count of bytes. */
+    @Test
+    void anIncompleteWebSocketFrameCountsAsTrafficAndInTheMemoryPool() throws Exception {
+        upload("SEND\ndestination:q\ncontent-length:2000000\n\n" + "x".repeat(500_000));
+
+        await().until(() -> broker().memory.bytes() >= 2_000_000);
+        await().until(() -> broker().server
+                        .connections()
+                        .connections()
+                        .toCompletableFuture()
+                        .get()
+                        .get(0)
+                        .receivedBytes()
+                > 500_000);
+    }
+
+    @Test
+    void aSmallerMessageSizeAppliesBeforeTheWebSocketFrameIsComplete() throws Exception {
+        limits = settings -> settings.withLimits(2047, new ServerLimits(-1, -1, 1_000, Long.MAX_VALUE));
+
+        readUpTo(upload("SEND\ndestination:q\n\n" + "x".repeat(1_001)), "1000 bytes (max_message_size)");
     }
 
     @Test

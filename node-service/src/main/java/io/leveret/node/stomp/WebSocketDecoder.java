@@ -1,0 +1,105 @@
+package io.leveret.node.stomp;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
+import java.util.List;
+
+/**
+ * Decodes the WebSocket frames of a client (RFC 6455, section 5.2), and passes their data on as it arrives. Netty's decoder
+ * collects each frame first, which hides an upload from the limits, the memory pool and the heartbeats. Used on the socket's
+ * event loop.
+ *
+ * <p>Bound: one header, or one control frame.
+ */
+final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFrameDecoder {
+
+    private static final int PING_OPCODE = 9;
+    private static final int PONG_OPCODE = 10;
+    private static final int OPCODE_BITS = 0x0f;
+    private static final int RESERVED_BITS = 0x70;
+    private static final int MASKED = 0x80;
+
+    /** What is still to come of the current data frame. */
+    private long missing;
+
+    /** Rotated so that its highest byte is for the next byte of the payload. */
+    private int mask;
+
+    private boolean isInMessage;
+    private boolean isOver;
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        if (isOver) {
+            in.skipBytes(in.readableBytes());
+        } else if (missing > 0) {
+            int bytes = (int) Math.min(missing, in.readableBytes());
+            missing -= bytes;
+            out.add(new BinaryWebSocketFrame(unmask(ctx, in, bytes)));
+        } else if (in.readableBytes() >= Short.BYTES) {
+            readHeader(ctx, in, out);
+        }
+    }
+
+    private void readHeader(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        int first = in.getUnsignedByte(in.readerIndex());
+        int second = in.getUnsignedByte(in.readerIndex() + 1);
+        int opcode = first & OPCODE_BITS;
+        int size = second & ~MASKED;
+        boolean isLast = (first & Framing.LAST) != 0;
+        boolean isData = opcode <= Framing.BINARY_OPCODE;
+        check((second & MASKED) != 0, "A client must mask its frames.");
+        check((first & RESERVED_BITS) == 0, "A reserved bit is set, but no extension was agreed.");
+        if (isData) {
+            check((opcode == Framing.CONTINUATION) == isInMessage, "The fragments of a message are out of order.");
+        } else {
+            check(opcode >= Framing.CLOSE_OPCODE && opcode <= PONG_OPCODE, "The opcode is unknown.");
+            check(isLast && size < Framing.LENGTH_16, "A control frame is fragmented, or has more than 125 bytes.");
+        }
+        int sizeBytes = size == Framing.LENGTH_64 ? Long.BYTES : size == Framing.LENGTH_16 ? Short.BYTES : 0;
+        if (in.readableBytes() < Short.BYTES + sizeBytes + Integer.BYTES + (isData ? 0 : size)) {
+            return;
+        }
+        in.skipBytes(Short.BYTES);
+        long length = sizeBytes == 0 ? size : sizeBytes == Long.BYTES ? in.readLong() : in.readUnsignedShort();
+        check(length >= 0, "The length is negative.");
+        mask = in.readInt();
+        if (isData) {
+            missing = length;
+            isInMessage = !isLast;
+        } else if (opcode == PING_OPCODE) {
+            out.add(new PingWebSocketFrame(unmask(ctx, in, size)));
+        } else if (opcode == PONG_OPCODE) {
+            in.skipBytes(size);
+        } else {
+            isOver = true;
+            out.add(new CloseWebSocketFrame(true, 0, unmask(ctx, in, size)));
+        }
+    }
+
+    private void check(boolean isRight, String fault) {
+        if (!isRight) {
+            isOver = true;
+            throw new CorruptedWebSocketFrameException(WebSocketCloseStatus.PROTOCOL_ERROR, fault);
+        }
+    }
+
+    private ByteBuf unmask(ChannelHandlerContext ctx, ByteBuf in, int bytes) {
+        ByteBuf plain = ctx.alloc().buffer(bytes);
+        for (int i = 0; i < bytes / Integer.BYTES; i++) {
+            plain.writeInt(in.readInt() ^ mask);
+        }
+        for (int i = 0; i < bytes % Integer.BYTES; i++) {
+            mask = Integer.rotateLeft(mask, Byte.SIZE);
+            plain.writeByte(in.readByte() ^ mask);
+        }
+        return plain;
+    }
+}
